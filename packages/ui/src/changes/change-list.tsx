@@ -1,6 +1,10 @@
+/** The keys that a revision or a rollback changes, with their old and new values. */
 import type { Change } from '@quorate/client'
+import { ArrowRight } from 'lucide'
+import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import { toRaw } from '../keys/raw.ts'
+import { type Raw, toRaw } from '../keys/raw.ts'
+import { Icon } from '../parts/icon.tsx'
 import { Badge } from '../parts/layout.tsx'
 import { hrefOf } from '../router.ts'
 import { Diff } from './diff.tsx'
@@ -8,6 +12,7 @@ import { shortKey } from './scope.ts'
 
 const TONES = { create: 'good', update: 'accent', delete: 'danger' } as const
 const MORE_CHANGES = 20
+const MAX_INLINE_BYTES = 32
 
 export function kindOf({ entry, previous }: Change): keyof typeof TONES {
   if (entry === null) return 'delete'
@@ -15,38 +20,64 @@ export function kindOf({ entry, previous }: Change): keyof typeof TONES {
   return previous === null && entry.version <= 1 ? 'create' : 'update'
 }
 
+/** Returns a short, printable value as text, '' for no value, and null if it needs a diff. */
+function inlineText(value: Uint8Array | null): string | null {
+  if (value === null) return ''
+  const text = value.length > MAX_INLINE_BYTES ? '' : toRaw(value)
+  return /^(?![[{])[!-~]+(?: [!-~]+)*$/.test(text) ? text : null
+}
+
 interface ChangeListProps {
   readonly changes: readonly Change[]
   /** The number of changes shown at first. */
   readonly first: number
-  readonly hasDiffs: boolean
+  /** Omits diffs, and the changes after the first ones. */
+  readonly compact?: boolean
+  readonly hidesKeys?: boolean
+  readonly actionFor?: (key: Raw) => ComponentChildren
 }
 
-export function ChangeList({ changes, first, hasDiffs }: ChangeListProps) {
+export function ChangeList({ changes, first, compact, hidesKeys, actionFor }: ChangeListProps) {
   const [shown, setShown] = useState(first)
+  const left = changes.length - shown
   return (
     <>
       {changes.slice(0, shown).map((change) => {
         const [key, kind] = [toRaw(change.keyBytes), kindOf(change)]
-        const { entry, previous } = change
+        const [from, to] = [change.previous?.value ?? null, change.entry?.value ?? null]
+        const [before, after] = [inlineText(from), inlineText(to)]
+        const isInline = before !== null && after !== null && before !== after
         return (
           <div key={key} class="key-change">
-            <div>
-              <Badge tone={TONES[kind]}>{kind}</Badge>{' '}
-              <a class="mono" href={hrefOf({ page: 'key', key })}>
-                {shortKey(key)}
-              </a>
-              {kind === 'update' && previous === null && (
-                <span class="hint"> The previous value was compacted.</span>
-              )}
+            <div class="key-line">
+              <Badge tone={TONES[kind]}>{kind}</Badge>
+              <div>
+                {!hidesKeys && (
+                  <a class="mono" href={hrefOf({ page: 'key', key })}>
+                    {shortKey(key)}
+                  </a>
+                )}
+                {isInline && (
+                  <span class="inline-diff mono">
+                    {before && <del>{before}</del>}
+                    {before && after && <Icon of={ArrowRight} />}
+                    {after && <ins>{after}</ins>}
+                  </span>
+                )}
+                {compact && left > 0 && <span class="hint">and more</span>}
+                {!compact && kind === 'update' && from === null && (
+                  <span class="hint">The previous value was compacted.</span>
+                )}
+              </div>
+              {actionFor?.(key)}
             </div>
-            {hasDiffs && <Diff from={previous?.value ?? null} to={entry?.value ?? null} />}
+            {!compact && !isInline && <Diff from={from} to={to} />}
           </div>
         )
       })}
-      {changes.length > shown && (
-        <button type="button" class="ghost small" onClick={() => setShown(shown + MORE_CHANGES)}>
-          Show more keys ({changes.length - shown} left)
+      {left > 0 && !compact && (
+        <button type="button" class="small" onClick={() => setShown(shown + MORE_CHANGES)}>
+          Show more keys ({left.toLocaleString('en')} left)
         </button>
       )}
     </>

@@ -3,7 +3,8 @@ import { diffArrays, diffWordsWithSpace } from 'diff'
 import { hex } from '../keys/raw.ts'
 
 export interface Line {
-  readonly sign: '+' | '-' | ' '
+  /** `@` marks a note that stands for unchanged lines. */
+  readonly sign: '+' | '-' | ' ' | '@'
   readonly parts: readonly { readonly text: string; readonly isChanged: boolean }[]
 }
 
@@ -26,8 +27,9 @@ export function compare(from: Uint8Array | null, to: Uint8Array | null): readonl
     const sizes = values.flatMap((value) =>
       value ? `${value.length.toLocaleString('en')} bytes` : [],
     )
-    return `Too large to compare: ${sizes.join(' to ')}.`
+    return `Too large to ${from && to ? 'compare' : 'show'}: ${sizes.join(' to ')}.`
   }
+  if (values.every((value) => !value?.length)) return 'The value is empty.'
   // Use the most readable format in which the values differ.
   for (const format of [toPrettyText, toText, toHex]) {
     const [before, after] = values.map((value) => (value === null ? [] : splitLines(format(value))))
@@ -87,10 +89,11 @@ function compareLines(before: string[], after: string[]): readonly Line[] {
     return [...before.map((text) => plain('-', text)), ...after.map((text) => plain('+', text))]
   return blocks.flatMap(({ value, added, removed }, i) => {
     if (!added && !removed) {
-      const hidden = value.length - 2 * CONTEXT
-      const texts =
-        hidden > 1 ? value.toSpliced(CONTEXT, hidden, `… ${hidden} unchanged lines`) : value
-      return texts.map((text) => plain(' ', text))
+      const head = i === 0 ? 0 : CONTEXT
+      const hidden = value.length - head - (i === blocks.length - 1 ? 0 : CONTEXT)
+      const lines = value.map((text) => plain(' ', text))
+      if (hidden < 2) return lines
+      return lines.toSpliced(head, hidden, plain('@', `${hidden} unchanged lines`))
     }
     const other = blocks[added ? i - 1 : i + 1]
     const partners = other?.added || other?.removed ? other.value : []

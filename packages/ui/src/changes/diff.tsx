@@ -4,7 +4,7 @@ import type { Line } from './diff-lines.ts'
 
 /** The number of lines shown at first. Each click shows four times as many. */
 const FIRST_LINES = 16
-const TAGS = { '+': 'ins', '-': 'del', ' ': 'span' } as const
+const TAGS = { '+': 'ins', '-': 'del', ' ': 'span', '@': 'small' } as const
 
 export interface DiffProps {
   /** Null if the key did not exist. */
@@ -29,13 +29,14 @@ export function Diff({ from, to }: DiffProps) {
         const Tag = TAGS[sign]
         return (
           <Tag key={i}>
-            {sign} {parts.map(({ text, isChanged }) => (isChanged ? <mark>{text}</mark> : text))}
+            <span class="sign">{sign === '@' ? '' : sign} </span>
+            {parts.map(({ text, isChanged }) => (isChanged ? <mark>{text}</mark> : text))}
           </Tag>
         )
       })}
       {lines.length > shown && (
         <button type="button" class="ghost small" onClick={() => setShown(shown * 4)}>
-          Show more ({lines.length - shown} lines left)
+          Show more lines ({(lines.length - shown).toLocaleString('en')} left)
         </button>
       )}
     </div>

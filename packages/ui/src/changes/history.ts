@@ -1,13 +1,78 @@
 /** Reads and follows the history of the keys that the user may read. */
 import type { HistoryPage, HistoryRevision } from '@quorate/client'
+import { useEffect, useState } from 'preact/hooks'
 import { readableSpans, toClientRange } from '../keys/read.ts'
+import { describeError } from '../parts/describe-error.ts'
+import { type LoadFailure, useRetry } from '../parts/retry.ts'
 import { hasReason } from '../reason.ts'
 import type { Session, Span } from '../session.ts'
 
+/** The minimum time between two updates, in milliseconds. */
+const REFRESH_MS = 1000
+/** Loading more pages than this drops the newest one. A page holds about 1 MiB at most. */
+const MAX_PAGES = 10
+
+/**
+ * Follows the newest page of a range's history. Loading an older page pauses the updates, so that
+ * the list does not move while the user reads it. The range must not change.
+ */
+export function useHistory(session: Session, range: Span, limit: number) {
+  const [pages, setPages] = useState<readonly HistoryPage[]>([])
+  const [isPaused, setPaused] = useState(false)
+  const [hasNewer, setHasNewer] = useState(false)
+  /** The `maxRevision` of the older page that is being loaded. */
+  const [older, setOlder] = useState<bigint | null>(null)
+  const [failure, setFailure] = useState<LoadFailure | null>(null)
+  const retries = useRetry(failure)
+  useEffect(() => {
+    const controller = new AbortController()
+    const { signal } = controller
+    const follow = async () => {
+      for (;;) {
+        const latest = await readHistory(session, range, { limit, signal })
+        signal.throwIfAborted()
+        setPages([latest])
+        setFailure(null)
+        do await new Promise((resolve) => setTimeout(resolve, REFRESH_MS))
+        while (document.hidden && !signal.aborted)
+        await waitForChange(session, range, latest.revision, signal)
+      }
+    }
+    const append = async (maxRevision: bigint) => {
+      const page = await readHistory(session, range, { limit, maxRevision, signal })
+      signal.throwIfAborted()
+      // Every page keeps the revision up to which the list is complete.
+      const revision = pages[0]?.revision ?? page.revision
+      setPages([...pages, { ...page, revision }].slice(-MAX_PAGES))
+      if (pages.length >= MAX_PAGES) setHasNewer(true)
+      setOlder(null)
+    }
+    const awaitNewer = async () => {
+      setFailure(null)
+      await waitForChange(session, range, pages[0]?.revision ?? 0n, signal)
+      if (!signal.aborted) setHasNewer(true)
+    }
+    const work = !isPaused ? follow() : older === null ? awaitNewer() : append(older)
+    work.catch((thrown) => signal.aborted || setFailure({ message: describeError(thrown) }))
+    return () => controller.abort()
+  }, [session, limit, isPaused, older, retries])
+  const setLive = (isLive: boolean) => {
+    setPaused(!isLive)
+    setHasNewer(false)
+    setOlder(null)
+  }
+  const loadOlder = () => {
+    setPaused(true)
+    setOlder(pages.at(-1)?.next ?? null)
+  }
+  return { pages, failure, isPaused, hasNewer, isLoadingOlder: older !== null, setLive, loadOlder }
+}
+
 interface PageOptions {
   readonly limit: number
-  readonly maxRevision: bigint | undefined
-  readonly signal: AbortSignal
+  readonly keysOnly?: boolean
+  readonly maxRevision?: bigint
+  readonly signal?: AbortSignal
 }
 
 /** Reads one page, merged from all readable parts of the range. */
@@ -41,7 +106,7 @@ function merge(a: HistoryPage, b: HistoryPage, limit: number): HistoryPage {
 }
 
 /** Waits for a change after `revision`. It then stops watching, so a busy range cannot flood it. */
-export async function waitForChange(
+async function waitForChange(
   session: Session,
   range: Span,
   revision: bigint,

@@ -1,22 +1,52 @@
 /** The Changes page, and the page of one revision. */
+import type { HistoryPage } from '@quorate/client'
+import { Archive, ChevronLeft, ChevronRight, Clock, History, Lock } from 'lucide'
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { formatKey, type Raw, rawOf } from '../keys/raw.ts'
-import { PageHeader } from '../parts/layout.tsx'
-import { navigate } from '../router.ts'
+import { describeError } from '../parts/describe-error.ts'
+import { Failure } from '../parts/dialog.tsx'
+import { Icon } from '../parts/icon.tsx'
+import { EmptyState, PageHeader } from '../parts/layout.tsx'
+import { type LoadFailure, useRetry } from '../parts/retry.ts'
+import { hrefOf, navigate } from '../router.ts'
 import type { Session } from '../session.ts'
+import { readHistory } from './history.ts'
+import { Revision } from './revision.tsx'
+import { RollbackDialog, type RollbackTarget } from './rollback-dialog.tsx'
+import { covers, spanOfScope } from './scope.ts'
 import { Timeline } from './timeline.tsx'
 
+const ALL = { prefix: '' }
+/** The pause in typing after which the filter applies, in milliseconds. */
+const TYPING_MS = 300
+
 export function ChangesPage({ session, prefix }: { session: Session; prefix: Raw }) {
+  /** The text that the user typed, until a link or the Back button changes the prefix. */
+  const [typed, setTyped] = useState<string | null>(null)
+  const applied = useRef<Raw | null>(null)
+  useEffect(() => {
+    if (typed === null) return undefined
+    const timer = setTimeout(() => {
+      applied.current = rawOf(typed)
+      navigate({ page: 'changes', prefix: applied.current }, { replace: true })
+    }, TYPING_MS)
+    return () => clearTimeout(timer)
+  }, [typed])
+  useLayoutEffect(() => {
+    if (prefix !== applied.current) setTyped(null)
+    applied.current = null
+  }, [prefix])
   return (
-    <div class="page">
+    <div class="page changes-page">
       <PageHeader title="Changes" description="Who changed what and when, newest first.">
         <input
-          key={prefix}
+          type="search"
           aria-label="Filter by key prefix"
           placeholder="Filter by key prefix"
-          defaultValue={formatKey(prefix)}
-          onChange={(event) =>
-            navigate({ page: 'changes', prefix: rawOf(event.currentTarget.value) })
-          }
+          autocapitalize="off"
+          spellcheck={false}
+          value={typed ?? formatKey(prefix)}
+          onInput={(event) => setTyped(event.currentTarget.value)}
         />
       </PageHeader>
       <Timeline session={session} keys={{ prefix }} />
@@ -24,11 +54,95 @@ export function ChangesPage({ session, prefix }: { session: Session; prefix: Raw
   )
 }
 
-export function RevisionPage({ session, revision }: { session: Session; revision: bigint }) {
+interface RevisionProps {
+  readonly session: Session
+  readonly revision: bigint
+}
+
+export function RevisionPage({ session, revision }: RevisionProps) {
   return (
-    <div class="page">
-      <PageHeader title={`Revision ${revision}`} />
-      <Timeline session={session} keys={{ prefix: '' }} limit={1} revision={revision} />
+    <div class="page changes-page">
+      <PageHeader
+        title={`Revision ${revision}`}
+        description={<a href={hrefOf({ page: 'changes', ...ALL })}>All changes</a>}
+      >
+        {revision > 1n && (
+          <a class="button" href={hrefOf({ page: 'revision', revision: revision - 1n })}>
+            <Icon of={ChevronLeft} /> Older
+          </a>
+        )}
+        <a class="button" href={hrefOf({ page: 'revision', revision: revision + 1n })}>
+          Newer <Icon of={ChevronRight} />
+        </a>
+      </PageHeader>
+      <RevisionDetails key={revision} session={session} revision={revision} />
     </div>
   )
+}
+
+function RevisionDetails({ session, revision }: RevisionProps) {
+  const [page, setPage] = useState<HistoryPage | null>(null)
+  const [failure, setFailure] = useState<LoadFailure | null>(null)
+  const [target, setTarget] = useState<RollbackTarget | null>(null)
+  const retries = useRetry(failure)
+  useEffect(() => {
+    const controller = new AbortController()
+    const { signal } = controller
+    readHistory(session, spanOfScope(ALL), { limit: 1, maxRevision: revision, signal }).then(
+      setPage,
+      (thrown) => signal.aborted || setFailure({ message: describeError(thrown) }),
+    )
+    return () => controller.abort()
+  }, [session, retries])
+  if (page === null)
+    return failure ? <Failure>{failure.message}</Failure> : <p class="loading">Loading…</p>
+  const { compactRevision } = page
+  const [entry] = page.revisions
+  if (entry?.revision !== revision) return <Unavailable {...{ session, revision, page }} />
+  return (
+    <>
+      {revision <= compactRevision && (
+        <p class="note hint">
+          <Icon of={Archive} /> This revision was compacted. Only the writes that were still current
+          at revision {String(compactRevision)} are listed.
+        </p>
+      )}
+      <div class="card">
+        <Revision
+          {...{ session, entry, compactRevision }}
+          keys={ALL}
+          layout="page"
+          onRollback={setTarget}
+        />
+      </div>
+      {!covers(session.readable, ALL) && (
+        <p class="hint">Only the keys that you may read are listed.</p>
+      )}
+      {target && <RollbackDialog session={session} {...target} onClose={() => setTarget(null)} />}
+    </>
+  )
+}
+
+function Unavailable({ session, revision, page }: RevisionProps & { readonly page: HistoryPage }) {
+  if (session.readable.length > 0 && revision > page.revision)
+    return (
+      <EmptyState icon={Clock} title="This revision does not exist yet">
+        <a href={hrefOf({ page: 'revision', revision: page.revision })}>
+          Go to the latest revision, {String(page.revision)}
+        </a>
+      </EmptyState>
+    )
+  if (revision <= page.compactRevision)
+    return (
+      <EmptyState icon={Archive} title="This revision was compacted">
+        <p>The history is complete only after revision {String(page.compactRevision)}.</p>
+      </EmptyState>
+    )
+  if (revision > 1n && !covers(session.readable, ALL))
+    return (
+      <EmptyState icon={Lock} title="You do not have permission to see this revision">
+        <p>It changed none of the keys that you may read.</p>
+      </EmptyState>
+    )
+  return <EmptyState icon={History} title="This revision changed no keys" />
 }

@@ -9,66 +9,115 @@ import { ChangeList, kindOf } from './change-list.tsx'
 import { describeScope, type Scope, toClientKeys } from './scope.ts'
 import { trackChange } from './track-change.tsx'
 
-export interface RollbackDialogProps {
-  readonly session: Session
+export interface RollbackTarget {
   readonly keys: Scope
   /** The revision to restore. To undo a change, pass the revision before it. */
   readonly revision: bigint
+  /** Presents the rollback as undoing the revision after `revision`. */
+  readonly isUndo?: boolean
+}
+
+export interface RollbackDialogProps extends RollbackTarget {
+  readonly session: Session
   readonly onClose: () => void
 }
 
-export function RollbackDialog({ session, keys, revision, onClose }: RollbackDialogProps) {
-  const [preview, setPreview] = useState<RollbackResult | null>(null)
+interface Preview extends RollbackResult {
+  /** The last revision that changed one of the keys. */
+  readonly newest: bigint
+}
+
+export function RollbackDialog({ session, keys, revision, isUndo, onClose }: RollbackDialogProps) {
+  const [preview, setPreview] = useState<Preview | null>(null)
   const [error, setError] = useState<string | null>(null)
   const [message, setMessage] = useState('')
+  const { client } = session
   const range = toClientKeys(keys)
-  const load = () =>
-    session.client
-      .rollback(range, revision, { dryRun: true })
-      .then(setPreview, (thrown) => setError(describeError(thrown)))
+  const undone = revision + 1n
+  const load = async () => {
+    try {
+      const result = await client.rollback(range, revision, { dryRun: true })
+      const options = { limit: 1, keysOnly: true, maxRevision: result.revision }
+      const { revisions } = await client.history(range, options)
+      setPreview({ ...result, newest: revisions[0]?.revision ?? 0n })
+    } catch (thrown) {
+      setError(explain(thrown))
+    }
+  }
   useEffect(() => void load(), [])
   const restore = async () => {
     if (preview === null) return
     try {
       const options = { ifUnchangedSince: preview.revision, message }
-      const result = await session.client.rollback(range, revision, options)
-      trackChange(session, result.revision, `Restored revision ${revision}`)
+      const result = await client.rollback(range, revision, options)
+      const title = isUndo ? `Undid revision ${undone}` : `Restored revision ${revision}`
+      trackChange(session, result.revision, title)
     } catch (thrown) {
-      if (!hasReason(thrown, 'rollbackConflict')) throw thrown
+      if (!hasReason(thrown, 'rollbackConflict')) throw new Error(explain(thrown))
       setPreview(null)
       await load()
       throw new Error('Nothing was restored, because a key has changed. Review the new preview.')
     }
   }
-  const count = (kind: string) => preview?.changes.filter((c) => kindOf(c) === kind).length
+  const isReady = preview?.changed === true
   return (
     <ConfirmDialog
-      title={`Restore revision ${revision}`}
-      action="Restore"
-      isReady={preview?.changed === true}
+      title={isUndo ? `Undo revision ${undone}` : `Restore revision ${revision}`}
+      action={isUndo ? 'Undo' : 'Restore'}
+      isReady={isReady}
       onConfirm={restore}
       onClose={onClose}
     >
       <div class="rollback-preview">
         <p>
-          This restores <strong>{describeScope(keys)}</strong> to the state at revision{' '}
-          {String(revision)}. It undoes every change from revision {String(revision + 1n)} on.
+          This restores <strong>{describeScope(keys)}</strong> to the state{' '}
+          {isUndo ? `just before revision ${undone}` : `just after revision ${revision}`}. It
+          creates a new revision, so the history is kept.
         </p>
-        {error !== null && <Failure>{error}</Failure>}
-        {preview === null && error === null && <p class="hint">Loading the preview…</p>}
-        {preview && (
-          <p class="hint">
-            {preview.changed
-              ? `${count('create')} to create, ${count('update')} to update, ${count('delete')} to delete.`
-              : 'There is nothing to restore, because the state is the same now.'}
+        {isReady && isUndo && preview.newest > undone && (
+          <p class="caution">
+            This also undoes the later changes to {'key' in keys ? 'this key' : 'all of these keys'}
+            , up to revision {String(preview.newest)}.
           </p>
         )}
-        {preview && <ChangeList changes={preview.changes} first={20} hasDiffs />}
+        {error !== null && <Failure>{error}</Failure>}
+        {preview === null && error === null && <p class="hint">Loading the preview…</p>}
+        {preview?.changed === false && (
+          <p class="note">There is nothing to restore, because that is the current state.</p>
+        )}
+        {isReady && (
+          <>
+            <h3>{countChanges(preview)}</h3>
+            <div class="planned">
+              <ChangeList changes={preview.changes} first={20} />
+            </div>
+          </>
+        )}
       </div>
-      <label>
-        Message (optional)
-        <input value={message} onInput={(event) => setMessage(event.currentTarget.value)} />
-      </label>
+      {isReady && (
+        <label>
+          Message (optional)
+          <input value={message} onInput={(event) => setMessage(event.currentTarget.value)} />
+        </label>
+      )}
     </ConfirmDialog>
   )
+}
+
+function countChanges({ changes }: RollbackResult): string {
+  const counts = ['create', 'update', 'delete'].flatMap((kind) => {
+    const { length } = changes.filter((change) => kindOf(change) === kind)
+    return length === 0 ? [] : `${length.toLocaleString('en')} to ${kind}`
+  })
+  return `Preview: ${counts.join(', ')}`
+}
+
+function explain(error: unknown): string {
+  if (hasReason(error, 'rollbackNeedsLease'))
+    return 'One of the keys had a lease at that revision, and a rollback cannot attach it again. Restore the other keys one by one.'
+  if (hasReason(error, 'rollbackTooLarge'))
+    return 'Too much has changed to restore it in one step. Restore a smaller folder.'
+  if (hasReason(error, 'upgradeNotFinalized'))
+    return 'Rollbacks are available once the upgrade is finalized. Run "quorate upgrade finalize".'
+  return describeError(error)
 }

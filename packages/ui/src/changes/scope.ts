@@ -1,5 +1,5 @@
 import { formatKey, prefixEnd, type Raw, toBytes } from '../keys/raw.ts'
-import type { Span } from '../session.ts'
+import type { Session, Span } from '../session.ts'
 
 /** One key, or all keys with a prefix. */
 export type Scope = { readonly key: Raw } | { readonly prefix: Raw }
@@ -26,4 +26,37 @@ export function shortKey(key: Raw): string {
 export function describeScope(keys: Scope): string {
   if ('key' in keys) return shortKey(keys.key)
   return keys.prefix === '' ? 'all keys' : `all keys under ${shortKey(keys.prefix)}`
+}
+
+/** Reports whether the prefix is, in effect, the whole cluster. */
+export function isEverything(keys: Scope): boolean {
+  return 'prefix' in keys && (keys.prefix === '' || keys.prefix === '/')
+}
+
+/** Returns the only key, or the deepest folder that holds all keys, but no more than `within`. */
+export function commonScope([first = '', ...rest]: readonly Raw[], within: Scope): Scope {
+  if (rest.length === 0 || 'key' in within) return { key: first }
+  let length = first.length
+  for (const key of rest) {
+    let same = 0
+    while (same < length && key[same] === first[same]) same++
+    length = same
+  }
+  const prefix = first.slice(0, first.slice(0, length).lastIndexOf('/') + 1)
+  return prefix.length > within.prefix.length ? { prefix } : within
+}
+
+export function covers(spans: readonly Span[], keys: Scope): boolean {
+  const { from, to } = spanOfScope(keys)
+  return spans.some(
+    (span) => span.from <= from && (span.to === null || (to !== null && to <= span.to)),
+  )
+}
+
+/**
+ * Reports whether to offer a rollback. It needs both permissions for the whole range. Restoring all
+ * keys would also affect every other app, so that is left to the CLI.
+ */
+export function mayRestore({ readable, writable }: Session, keys: Scope): boolean {
+  return !isEverything(keys) && covers(readable, keys) && covers(writable, keys)
 }

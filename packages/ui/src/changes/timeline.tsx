@@ -1,22 +1,16 @@
-/** A live list of who changed what and when. It holds one page at a time. */
-import type { HistoryPage, HistoryRevision } from '@quorate/client'
-import { useEffect, useState } from 'preact/hooks'
-import { previewValue, toRaw } from '../keys/raw.ts'
-import { describeError } from '../parts/describe-error.ts'
+/** A live list of who changed what and when. */
+import type { HistoryRevision } from '@quorate/client'
+import { Archive, ArrowUp, History, Lock, Pause, Play } from 'lucide'
+import { useRef, useState } from 'preact/hooks'
+import { readableSpans } from '../keys/read.ts'
 import { Failure } from '../parts/dialog.tsx'
-import { Menu } from '../parts/menu.tsx'
-import { RelativeTime } from '../parts/relative-time.tsx'
-import { type LoadFailure, useRetry } from '../parts/retry.ts'
-import { hrefOf } from '../router.ts'
+import { Icon } from '../parts/icon.tsx'
+import { EmptyState } from '../parts/layout.tsx'
 import type { Session } from '../session.ts'
-import { ChangeList } from './change-list.tsx'
-import { readHistory, waitForChange } from './history.ts'
-import { RollbackDialog } from './rollback-dialog.tsx'
-import { describeScope, type Scope, spanOfScope } from './scope.ts'
-
-/** The minimum time between two updates. */
-const REFRESH_MS = 1000
-const CAUSES = { request: '', leaseRevoked: 'Lease revoked', leaseExpired: 'Lease expired' }
+import { useHistory } from './history.ts'
+import { Revision } from './revision.tsx'
+import { RollbackDialog, type RollbackTarget } from './rollback-dialog.tsx'
+import { covers, describeScope, type Scope, spanOfScope } from './scope.ts'
 
 export interface TimelineProps {
   readonly session: Session
@@ -25,119 +19,110 @@ export interface TimelineProps {
   readonly limit?: number
   /** Omits days, diffs, actions and paging. */
   readonly compact?: boolean
-  /** Shows only this revision. */
-  readonly revision?: bigint
 }
 
 export function Timeline(props: TimelineProps) {
-  return <Pages key={`${JSON.stringify(props.keys)} ${props.revision}`} {...props} />
+  if (readableSpans(props.session, spanOfScope(props.keys)).length === 0)
+    return <EmptyState icon={Lock} title="You do not have permission to see these changes" />
+  return <Revisions key={JSON.stringify(props.keys)} {...props} />
 }
 
-function Pages({ session, keys, limit = 25, compact = false, revision }: TimelineProps) {
-  const [page, setPage] = useState<HistoryPage | null>(null)
-  /** The newest revision to list. If undefined, the list is live. */
-  const [maxRevision, setMaxRevision] = useState(revision)
-  const [failure, setFailure] = useState<LoadFailure | null>(null)
-  const [target, setTarget] = useState<{ keys: Scope; revision: bigint } | null>(null)
-  const retries = useRetry(failure)
-  useEffect(() => {
-    const controller = new AbortController()
-    const { signal } = controller
-    const range = spanOfScope(keys)
-    const follow = async () => {
-      while (!signal.aborted) {
-        const latest = await readHistory(session, range, { limit, maxRevision, signal })
-        setPage(latest)
-        setFailure(null)
-        if (maxRevision !== undefined) return
-        do await new Promise((resolve) => setTimeout(resolve, REFRESH_MS))
-        while (document.hidden && !signal.aborted)
-        await waitForChange(session, range, latest.revision, signal)
-      }
-    }
-    follow().catch((thrown) => signal.aborted || setFailure({ message: describeError(thrown) }))
-    return () => controller.abort()
-  }, [session, limit, maxRevision, retries])
+function Revisions({ session, keys, limit = 25, compact = false }: TimelineProps) {
+  const history = useHistory(session, spanOfScope(keys), limit)
+  const { pages, failure, isPaused, setLive } = history
+  const [target, setTarget] = useState<RollbackTarget | null>(null)
+  const top = useRef<HTMLDivElement>(null)
   const error = failure && <Failure>{failure.message}</Failure>
-  if (page === null) return error ?? <p class="hint">Loading…</p>
-  const { next, compactRevision } = page
-  const entries = page.revisions.filter((e) => revision === undefined || e.revision === revision)
-  const hasPaging = !compact && revision === undefined
-  const actions = (entry: HistoryRevision) => {
-    const [only] = entry.changes.length === 1 && !entry.truncated ? entry.changes : []
-    const changed = only ? { key: toRaw(only.keyBytes) } : keys
-    const undo = only ? 'Undo this change' : `Restore ${describeScope(keys)} to before this change`
-    return [
-      { title: undo, keys: changed, revision: entry.revision - 1n },
-      { title: `Restore ${describeScope(keys)} to this revision`, keys, revision: entry.revision },
-    ]
-      .filter((action) => action.revision >= compactRevision)
-      .map((action) => ({ title: `${action.title}…`, onSelect: () => setTarget(action) }))
+  const last = pages.at(-1)
+  if (last === undefined) return error ?? <p class="loading">Loading…</p>
+  const { next, compactRevision } = last
+  const entries = pages.flatMap((page) => page.revisions)
+  const toRow = (entry: HistoryRevision) => (
+    <Revision
+      key={entry.revision}
+      {...{ session, entry, keys, compactRevision }}
+      layout={compact ? 'compact' : 'list'}
+      onRollback={setTarget}
+    />
+  )
+  const empty = entries.length === 0 && (
+    <EmptyState icon={History} title="No changes yet">
+      <p>Changes to {describeScope(keys)} appear here as they happen.</p>
+    </EmptyState>
+  )
+  if (compact)
+    return (
+      <div class="timeline compact">
+        {error}
+        {empty || entries.map(toRow)}
+      </div>
+    )
+  const showLatest = () => {
+    setLive(true)
+    top.current?.scrollIntoView()
   }
+  const retained = entries.filter(({ revision }) => revision <= compactRevision)
+  const recent = entries.filter(({ revision }) => revision > compactRevision)
   return (
-    <div class="timeline">
+    <div ref={top} class="timeline">
       {error}
-      {hasPaging && (
-        <button
-          type="button"
-          class="small"
-          onClick={() => setMaxRevision(maxRevision === undefined ? page.revision : undefined)}
-        >
-          {maxRevision === undefined ? 'Pause updates' : 'Show the latest changes'}
+      {history.hasNewer && (
+        <button type="button" class="primary newer" onClick={showLatest}>
+          <Icon of={ArrowUp} /> Show the latest changes
         </button>
       )}
-      {entries.length === 0 && <p class="hint">No changes to show.</p>}
-      {entries.map((entry, i) => {
-        const [day, before, items] = [dayOf(entry), entries[i - 1], compact ? [] : actions(entry)]
-        const { time, user, message, cause, changes } = entry
-        return (
-          <div key={entry.revision}>
-            {!compact && (before === undefined || dayOf(before) !== day) && <h2>{day}</h2>}
-            <article>
-              <header>
-                <a href={hrefOf({ page: 'revision', revision: entry.revision })}>
-                  Revision {String(entry.revision)}
-                </a>
-                {user !== null && <strong>{visible(user)}</strong>}
-                <span class="hint">
-                  {time !== null && <RelativeTime time={new Date(time)} />}{' '}
-                  {cause === 'rollback' ? `Rollback to ${entry.restoredRevision}` : CAUSES[cause]}
-                </span>
-                {items.length > 0 && (
-                  <Menu label={`Actions for revision ${entry.revision}`} items={items} />
-                )}
-              </header>
-              {message !== null && <p>{visible(message)}</p>}
-              <ChangeList changes={changes} first={revision ? 20 : 3} hasDiffs={!compact} />
-              {entry.truncated && (
-                <p class="hint">This revision changed more keys. Filter by prefix to see them.</p>
-              )}
-            </article>
-          </div>
-        )
-      })}
-      {!compact && compactRevision > (next ?? 0n) && (
-        <p class="hint">
-          The history up to revision {String(compactRevision)} was compacted. Only the writes that
-          were still current then are listed.
+      {'prefix' in keys && !empty && !history.hasNewer && (
+        <button type="button" class="ghost small pause" onClick={() => setLive(isPaused)}>
+          <Icon of={isPaused ? Play : Pause} /> {isPaused ? 'Resume updates' : 'Pause updates'}
+        </button>
+      )}
+      {compactRevision === 0n && empty}
+      {groupByDay(recent).map(([day, group]) => (
+        <section key={day}>
+          <h2>{day}</h2>
+          <div class="card">{group.map(toRow)}</div>
+        </section>
+      ))}
+      {compactRevision > 0n && compactRevision >= (next ?? 0n) && (
+        <p class="note hint">
+          <Icon of={Archive} /> The history up to revision {String(compactRevision)} was compacted.
+          {retained.length > 0 && ' Only the writes that were still current then are listed below.'}
         </p>
       )}
-      {hasPaging && next !== null && (
-        <button type="button" onClick={() => setMaxRevision(next)}>
-          Show older changes
+      {retained.length > 0 && <div class="card">{retained.map(toRow)}</div>}
+      {next !== null && (
+        <button type="button" class="older" onClick={history.loadOlder}>
+          {history.isLoadingOlder ? 'Loading…' : 'Show older changes'}
         </button>
+      )}
+      {!covers(session.readable, keys) && (
+        <p class="hint">Only the keys that you may read are listed.</p>
       )}
       {target && <RollbackDialog session={session} {...target} onClose={() => setTarget(null)} />}
     </div>
   )
 }
 
-function dayOf({ time }: HistoryRevision): string {
-  if (time === null) return 'Time not recorded'
-  return new Date(time).toLocaleDateString('en', { dateStyle: 'full' })
+/** Times can be slightly out of order. A revision then stays in the day before it in the list. */
+function groupByDay(entries: readonly HistoryRevision[]): [string, HistoryRevision[]][] {
+  const days = new Map<string, HistoryRevision[]>()
+  let group: HistoryRevision[] = []
+  for (const entry of entries) {
+    const day = dayOf(entry)
+    if (!days.has(day)) {
+      group = []
+      days.set(day, group)
+    }
+    group.push(entry)
+  }
+  return [...days]
 }
 
-/** Escapes invisible characters, with which one user could pose as another. */
-function visible(text: string): string {
-  return previewValue(new TextEncoder().encode(text), 1024)
+function dayOf({ time }: HistoryRevision): string {
+  if (time === null) return 'Time not recorded'
+  const [date, now] = [new Date(time), new Date()]
+  if (date.toDateString() === now.toDateString()) return 'Today'
+  now.setDate(now.getDate() - 1)
+  if (date.toDateString() === now.toDateString()) return 'Yesterday'
+  return date.toLocaleDateString('en', { dateStyle: 'full' })
 }

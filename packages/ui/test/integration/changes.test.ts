@@ -1,7 +1,9 @@
 /** The timeline, rollback and settle progress in a browser. */
-import { afterAll, expect, test } from 'vitest'
+import type { Page, Route } from 'playwright-core'
+import { afterAll, expect, test, vi } from 'vitest'
 import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
-import { connect } from '../../../client/src/index.ts'
+import { connect, op } from '../../../client/src/index.ts'
+import * as rpc from '../../../client/src/rpc.ts'
 import { axeViolations, button, openPage, useBrowser } from './pages.ts'
 
 const { url } = await sharedCluster()
@@ -10,6 +12,20 @@ const q = connect({ url, session: false })
 useBrowser()
 afterAll(() => q.close())
 
+async function undo(page: Page, revision: bigint): Promise<void> {
+  await button(page, `Actions for revision ${revision}`).click()
+  await page.getByRole('menuitem', { name: 'Undo' }).click()
+}
+
+/** Opens a page that uses HTTP, and passes the calls to one RPC to `handler`. */
+function openIntercepted(hash: string, path: string, handler: (route: Route) => unknown) {
+  const prepare = async (page: Page) => {
+    await page.routeWebSocket(/session/, (socket) => socket.close())
+    await page.route(`**/v3/**${path}`, handler)
+  }
+  return openPage(`${url}/ui#/${hash}`, { prepare })
+}
+
 test('lists changes live, with diffs, and shows hostile text as text', async () => {
   const html = '<img src=x onerror=alert(1)>'
   await q.put('live/limits', '{"rate":100,"id":12345678901234567890}')
@@ -17,9 +33,9 @@ test('lists changes live, with diffs, and shows hostile text as text', async () 
   await q.put('live/binary', Uint8Array.of(0, 255))
   await q.put('live/large', 'x'.repeat(200_000))
   const page = await openPage(`${url}/ui#/changes/live/`)
-  await page.getByText('Too large to compare: 200,000 bytes.').waitFor()
+  await page.getByText('Too large to show: 200,000 bytes.').waitFor()
   await page.getByText('+ 00 ff').waitFor()
-  await page.getByText(html, { exact: true }).waitFor()
+  await page.locator('.subject', { hasText: html }).waitFor()
   await q.put('live/limits', '{"rate":250,"id":12345678901234567890}')
   await page.locator('ins mark', { hasText: /^250$/ }).waitFor()
   await page.locator('ins', { hasText: '"id": 12345678901234567890' }).waitFor()
@@ -32,16 +48,169 @@ test('a rollback undoes only what its preview showed, and then settles', async (
   await q.put('undo/a', 'new')
   const page = await openPage(`${url}/ui#/changes/undo/`)
   await button(page, `Actions for revision ${revision}`).click()
-  await page
-    .getByRole('menuitem', { name: 'Restore all keys under undo/ to this revision' })
-    .click()
-  await page.getByText('0 to create, 1 to update, 0 to delete.').waitFor()
+  await page.getByRole('menuitem', { name: 'Restore undo/ to this revision' }).click()
+  await page.getByText('Preview: 1 to update', { exact: true }).waitFor()
   await q.put('undo/b', 'unseen')
   await button(page, 'Restore').click()
   await page.getByText('Nothing was restored').waitFor()
-  await page.getByText('0 to create, 1 to update, 1 to delete.').waitFor()
+  await page.getByText('Preview: 1 to update, 1 to delete').waitFor()
   expect(await q.get('undo/b').text()).toBe('unseen')
   await button(page, 'Restore').click()
   await page.getByText('Settled. Every reader sees this change.').waitFor()
   expect((await q.getAll({ prefix: 'undo/' })).map((entry) => entry.text())).toEqual(['old'])
+})
+
+test('undoes a revision in its folder only, and warns about later changes', async () => {
+  await q.put('shop/eu/a', '1')
+  const { revision } = await q
+    .txn()
+    .then(op.put('shop/eu/a', '2'), op.put('shop/eu/b', '2'))
+    .commit()
+  await q.put('shop/eu/c', 'later')
+  await q.put('shop/us/a', 'unrelated')
+  const page = await openPage(`${url}/ui#/revision/${revision}`)
+  await button(page, 'Undo…').click()
+  await page.getByText(`shop/eu/ to the state just before revision ${revision}`).waitFor()
+  await page
+    .getByText(`later changes to all of these keys, up to revision ${revision + 1n}`)
+    .waitFor()
+  expect(await axeViolations(page)).toEqual([])
+  await button(page, 'Undo').click()
+  await page.getByText(`Undid revision ${revision}`).waitFor()
+  const values = (await q.getAll({ prefix: 'shop/' })).map((entry) => entry.text())
+  expect(values).toEqual(['1', 'unrelated'])
+})
+
+test('offers to undo only single keys if a revision has no common folder', async () => {
+  const { revision } = await q.txn().then(op.put('left', '1'), op.put('right', '1')).commit()
+  const page = await openPage(`${url}/ui#/revision/${revision}`)
+  await button(page, 'Undo the change to left').waitFor()
+  expect(await page.getByRole('button', { name: /Undo…|Actions for/ }).count()).toBe(0)
+})
+
+test('filters by prefix, appends older changes, and then announces new ones', async () => {
+  await Promise.all(Array.from({ length: 27 }, (_, i) => q.put(`many/${i}`, 'x')))
+  await q.put('other', 'x')
+  const page = await openPage(`${url}/ui#/changes/`)
+  const other = page.getByRole('link', { name: 'other', exact: true })
+  await other.waitFor()
+  await page.getByLabel('Filter by key prefix').fill('many/')
+  await other.waitFor({ state: 'detached' })
+  await button(page, 'Show older changes').click()
+  await page.getByRole('article').nth(26).waitFor()
+  await q.put('many/new', 'x')
+  await button(page, 'Show the latest changes').click()
+  await page.getByRole('link', { name: 'many/new' }).waitFor()
+  expect(await page.getByRole('article').count()).toBe(25)
+})
+
+test('names a member that a change has not reached, and checks again', async () => {
+  const { revision } = await q.put('down/a', '1')
+  const members = [
+    { ID: '1', name: 'm1', region: 'weur', reached: true },
+    { ID: '2', name: 'm2', region: 'apac' },
+  ]
+  let isDown = true
+  const page = await openIntercepted('changes/down/', 'settle', (route) =>
+    isDown ? route.fulfill({ json: { header: {}, members } }) : route.continue(),
+  )
+  await undo(page, revision)
+  await button(page, 'Undo').click()
+  await page.getByText('committed, but not settled. It has not reached m2 (Asia-Pacific)').waitFor()
+  expect(await axeViolations(page)).toEqual([])
+  isDown = false
+  await button(page, 'Check again').click()
+  await page.getByText('Reached every region').waitFor()
+})
+
+test('does not report a change as settled when only an earlier one has settled', async () => {
+  const [a, b] = [await q.put('rapid/a', '1'), await q.put('rapid/b', '1')]
+  const calls: Route[] = []
+  const page = await openIntercepted('changes/rapid/', 'settle', (route) => calls.push(route))
+  const callFor = (revision: bigint) =>
+    vi.waitUntil(
+      () => calls.findLast((call) => call.request().postDataJSON().revision === `${revision}`),
+      { timeout: 60_000 },
+    )
+  await undo(page, a.revision)
+  await button(page, 'Undo').click()
+  const earlier = await callFor(b.revision + 1n)
+  await undo(page, b.revision)
+  await button(page, 'Undo').click()
+  const later = await callFor(b.revision + 2n)
+  await earlier.fulfill({ json: { header: {}, complete: true } })
+  await later.fulfill({ json: { header: {}, complete: true, wait_ms: 300_000 } })
+  await page.getByText('Cached copies expire within 300 s').waitFor()
+  expect(await page.getByText('Settled.').count()).toBe(0)
+})
+
+test.each([
+  ['rollback', 'Rollbacks are available once the upgrade is finalized.'],
+  ['settle', 'Committed. To follow it to each region, finalize the upgrade.'],
+])('explains that %s needs a finalized upgrade', async (path, text) => {
+  const { revision } = await q.put(`upgrade/${path}`, '1')
+  const headers = { 'quorate-reason': 'upgradeNotFinalized' }
+  const page = await openIntercepted('changes/upgrade/', path, (route) =>
+    route.fulfill({ status: 400, headers, json: { code: 9, message: 'not finalized' } }),
+  )
+  await undo(page, revision)
+  if (path === 'settle') await button(page, 'Undo').click()
+  await page.getByText(text).waitFor()
+})
+
+test('explains compacted and future revisions', async () => {
+  const first = await q.put('old/a', '1')
+  await q.put('old/a', '2')
+  const { revision } = await q.put('old/b', '1')
+  await q.call(rpc.Compact, { revision })
+  const page = await openPage(`${url}/ui#/changes/old/`)
+  await page.getByText(`The history up to revision ${revision} was compacted.`).waitFor()
+  await page.getByText('The previous value was compacted.').waitFor()
+  await button(page, `Actions for revision ${revision}`).click()
+  await page.getByRole('menuitem', { name: 'Restore old/ to this revision' }).waitFor()
+  expect(await page.getByRole('menuitem').count()).toBe(1)
+  await page.goto(`${url}/ui#/revision/${first.revision}`)
+  await page.getByText('This revision was compacted', { exact: true }).waitFor()
+  await page.goto(`${url}/ui#/revision/999999`)
+  await page.getByText('This revision does not exist yet').waitFor()
+})
+
+// This test enables authentication, so it must be the last one.
+test('shows a user only the readable changes, and only the permitted rollbacks', async () => {
+  const [name, password] = [`<b>root</b>\u202e${'x'.repeat(100)}`, 'password']
+  const bytes = (text: string) => new TextEncoder().encode(text)
+  for (const [user, role] of [
+    ['root', 'root'],
+    [name, 'team'],
+  ] as const) {
+    await q.call(rpc.UserAdd, { name: user, password })
+    await q.call(rpc.RoleAdd, { name: role })
+    await q.call(rpc.UserGrantRole, { user, role })
+  }
+  for (const [folder, permType] of [
+    ['mine', 'READWRITE'],
+    ['shared', 'READ'],
+  ] as const) {
+    const perm = { permType, key: bytes(`${folder}/`), range_end: bytes(`${folder}0`) }
+    await q.call(rpc.RoleGrantPermission, { name: 'team', perm })
+  }
+  const mine = await q.put('mine/a', '1')
+  const mixed = await q.txn().then(op.put('shared/a', '1'), op.put('secret/a', '1')).commit()
+  const secret = await q.put('secret/b', '1')
+  await q.call(rpc.AuthEnable, {})
+  const page = await openPage(`${url}/ui#/changes/`)
+  await page.getByLabel('Username').fill(name)
+  await page.getByLabel('Password').fill(password)
+  await button(page, 'Log in').click()
+  await page.getByRole('link', { name: 'shared/a' }).waitFor()
+  expect(await page.getByText('secret/').count()).toBe(0)
+  expect(await button(page, `Actions for revision ${mixed.revision}`).count()).toBe(0)
+  await undo(page, mine.revision)
+  await button(page, 'Undo').click()
+  await page.getByText('Settled. Every reader sees this change.').waitFor()
+  await page.getByRole('article').getByText('<b>root</b>\\u{202e}xxx').waitFor()
+  await page.goto(`${url}/ui#/revision/${secret.revision}`)
+  await page.getByText('You do not have permission to see this revision').waitFor()
+  await page.goto(`${url}/ui#/changes/secret/`)
+  await page.getByText('You do not have permission to see these changes').waitFor()
 })
