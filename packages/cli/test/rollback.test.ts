@@ -27,5 +27,5 @@ test('a declined rollback sends only the preview', async () => {
 })
 
 test('--yes skips the preview and the condition', async () => {
-  expect(await rollback('', '--yes')).toEqual([{ key: btoa('a'), revision: '5' }])
+  expect(await rollback('', '--yes')).toMatchObject([{ dry_run: false, if_unchanged_since: '0' }])
 })
