@@ -54,7 +54,7 @@ export function hrefOf(route: Route): string {
   }
 }
 
-export function parseRoute(hash: string): Route {
+function parseRoute(hash: string): Route {
   const [, name = '', rest = '', search = ''] = /^#?\/?([^/?]*)\/?([^?]*)\??(.*)$/s.exec(hash) ?? []
   const parameters = new URLSearchParams(search)
   const key = decodeKey(rest)

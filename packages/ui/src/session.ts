@@ -1,6 +1,6 @@
 /** The dashboard's session: the cluster, the user, and the keys that the user may read. */
 
-import { type Client, connect, QuorateError } from '@quorate/client'
+import { type CallOptions, type Client, connect, QuorateError } from '@quorate/client'
 import { Authenticate, Range, RoleGet, UserGet } from '@quorate/client/rpc'
 import { type Raw, toRaw } from './keys/raw.ts'
 import { hasReason } from './reason.ts'
@@ -34,14 +34,14 @@ export interface Session {
 }
 
 /** The cluster's base URL. This page is served at `<base>/ui`. */
-const url = location.href.replace(/\/ui\/?(?:[?#].*)?$/, '')
+export const clusterURL = location.href.replace(/\/ui\/?(?:[?#].*)?$/, '')
 /** Matches the end of the URL only, because an embedded cluster can be mounted at any path. */
 const TARGET = /(?:\/clusters\/([^/]+))?(?:\/members\/[^/]+)?$/
 /** The base URL of the deployment. */
-export const deploymentURL = url.replace(TARGET, '')
-export const clusterName = TARGET.exec(url)?.[1] ?? 'default'
+export const deploymentURL = clusterURL.replace(TARGET, '')
+export const clusterName = TARGET.exec(clusterURL)?.[1] ?? 'default'
 /** The sessionStorage key for the token. The password is never stored. */
-const STORAGE_KEY = `quorate ${url}`
+const STORAGE_KEY = `quorate ${clusterURL}`
 const EVERYTHING: Span = { from: '', to: null }
 
 /** Reports whether an error means that the user must log in. */
@@ -56,16 +56,14 @@ function needsLogin(error: unknown): boolean {
 /** Resumes the stored login, or opens an anonymous session. Returns null if a login is required. */
 export async function resume(): Promise<Session | null> {
   const stored = sessionStorage.getItem(STORAGE_KEY)
-  const { user, token } = stored === null ? {} : JSON.parse(stored)
-  return open(user, token)
+  return open(stored === null ? {} : JSON.parse(stored))
 }
 
 /** Throws if the username or password is incorrect. */
 export async function logIn(name: string, password: string): Promise<Session | null> {
-  const client = connect({ url, session: false })
+  const client = connect({ url: clusterURL, session: false })
   const { token } = await client.call(Authenticate, { name, password })
-  sessionStorage.setItem(STORAGE_KEY, JSON.stringify({ user: name, token }))
-  return open(name, token)
+  return open({ user: name, token })
 }
 
 export function logOut(session: Session | null): void {
@@ -91,8 +89,27 @@ export function keepAlive({ client }: Session): () => void {
   return () => clearInterval(timer)
 }
 
-async function open(user?: string, token?: string): Promise<Session | null> {
-  const probe = connect({ url, session: false, token })
+interface Login {
+  readonly user?: string
+  readonly token?: string
+  /** The user's permissions when the page was last loaded. */
+  readonly ranges?: Awaited<ReturnType<typeof permittedRanges>>
+}
+
+/** How long to wait for the user's current permissions before using the stored ones. */
+const PERMISSIONS_TIMEOUT_MS = 3000
+
+/**
+ * Reading permissions needs a quorum, so during an outage this returns the stored ones. They only
+ * decide what the dashboard shows. The cluster still checks every request.
+ */
+async function currentRanges(client: Client, user: string, stored: Login['ranges']) {
+  if (stored === undefined) return permittedRanges(client, user, {})
+  return permittedRanges(client, user, { timeout: PERMISSIONS_TIMEOUT_MS }).catch(() => stored)
+}
+
+async function open({ user, token, ranges: stored }: Login): Promise<Session | null> {
+  const probe = connect({ url: clusterURL, session: false, token })
   try {
     // A serializable read needs no quorum, so the dashboard still opens during an outage.
     await probe.call(Range, { key: new Uint8Array(1), keys_only: true, serializable: true })
@@ -101,7 +118,9 @@ async function open(user?: string, token?: string): Promise<Session | null> {
     // A permission error still proves that the user is authenticated.
     if (!(error instanceof QuorateError && error.code === 'PERMISSION_DENIED')) throw error
   }
-  const ranges = user === undefined ? null : await permittedRanges(probe, user)
+  const ranges = user === undefined ? null : await currentRanges(probe, user, stored)
+  if (user !== undefined)
+    sessionStorage.setItem(STORAGE_KEY, JSON.stringify({ user, token, ranges }))
   let end = (): void => {}
   const ended = new Promise<void>((resolve) => {
     end = resolve
@@ -109,12 +128,12 @@ async function open(user?: string, token?: string): Promise<Session | null> {
   const credentials = () => (token === undefined ? {} : { token: once(token, end) })
   return {
     ended,
-    client: connect({ url, session: true, ...credentials() }),
+    client: connect({ url: clusterURL, session: true, ...credentials() }),
     member: (name) => {
-      const memberUrl = name === null ? url : `${url}/members/${name}`
+      const memberUrl = name === null ? clusterURL : `${clusterURL}/members/${name}`
       return connect({ url: memberUrl, session: false, ...credentials() })
     },
-    request: (path, init) => fetchOrThrow(`${url}${path}`, token, init),
+    request: (path, init) => fetchOrThrow(`${clusterURL}${path}`, token, init),
     authorization: token,
     user: user ?? null,
     isRoot: ranges === null,
@@ -166,10 +185,10 @@ function once(token: string, onEnd: () => void): () => string {
 }
 
 /** Returns the ranges that a user may read and write, or null if the user has the root role. */
-async function permittedRanges(client: Client, name: string) {
-  const { roles } = await client.call(UserGet, { name })
+async function permittedRanges(client: Client, name: string, options: CallOptions) {
+  const { roles } = await client.call(UserGet, { name }, options)
   if (roles.includes('root')) return null
-  const responses = await Promise.all(roles.map((role) => client.call(RoleGet, { role })))
+  const responses = await Promise.all(roles.map((role) => client.call(RoleGet, { role }, options)))
   const without = (excluded: 'READ' | 'WRITE') =>
     mergeSpans(
       responses

@@ -4,7 +4,7 @@ import { AuthDisable, AuthEnable } from '@quorate/client/rpc'
 import { useEffect, useState } from 'preact/hooks'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
-import { PageHeader } from '../parts/layout.tsx'
+import { Badge, Card, PageHeader } from '../parts/layout.tsx'
 import { type LoadFailure, useRetry } from '../parts/retry.ts'
 import { logOut, type Session } from '../session.ts'
 import { type Access, type PartProps, readAccess } from './read.ts'
@@ -25,17 +25,18 @@ export function AccessView({ session }: { readonly session: Session }) {
     )
   }
   useEffect(read, [session, retries])
+  const header = <PageHeader title="Access" description="Who can read and write which keys." />
   if (failed !== null || access === null)
     return (
       <div class="page">
-        <PageHeader title="Access" />
-        {failed === null ? <p class="hint">Loading…</p> : <Failure>{failed.message}</Failure>}
+        {header}
+        {failed === null ? <p class="loading">Loading…</p> : <Failure>{failed.message}</Failure>}
       </div>
     )
   const part = { session, access, onDone: read }
   return (
     <div class="page">
-      <PageHeader title="Access" />
+      {header}
       {session.isRoot && <AuthToggle {...part} />}
       <Users {...part} />
       <Roles {...part} />
@@ -53,17 +54,24 @@ function AuthToggle({ session, access: { isEnabled, users } }: PartProps) {
     location.reload()
   }
   return (
-    <section class="note">
-      <div class="bar">
+    <Card isFlush>
+      <div class="task">
         <p>
-          {isEnabled
-            ? 'Authentication is enabled. Clients must log in and have only the permissions granted below.'
-            : 'Authentication is disabled. Anyone who can reach the cluster has full access, regardless of the permissions below.'}
-          {!isEnabled &&
-            !hasRoot &&
-            ' To enable it, first add a user named root with the root role.'}
+          <b>
+            Authentication{' '}
+            <Badge tone={isEnabled ? 'good' : 'warning'}>
+              {isEnabled ? 'Enabled' : 'Disabled'}
+            </Badge>
+          </b>
+          <span class="hint">
+            {isEnabled
+              ? 'Clients must log in and have only the permissions granted below.'
+              : 'Anyone who can reach the cluster has full access, regardless of the permissions below.'}
+            {!isEnabled &&
+              !hasRoot &&
+              ' To enable it, first add a user named root with the root role.'}
+          </span>
         </p>
-        <span class="space" />
         {(isEnabled || hasRoot) && (
           <button type="button" onClick={() => setConfirming(true)}>
             {isEnabled ? 'Disable' : 'Enable'} authentication
@@ -85,6 +93,6 @@ function AuthToggle({ session, access: { isEnabled, users } }: PartProps) {
           </p>
         </ConfirmDialog>
       )}
-    </section>
+    </Card>
   )
 }

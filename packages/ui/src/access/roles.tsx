@@ -2,6 +2,7 @@
 import { RoleDelete } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
 import { ConfirmDialog } from '../parts/dialog.tsx'
+import { Card } from '../parts/layout.tsx'
 import { Table } from '../parts/table.tsx'
 import { isSameRange, permissionRange, RANGES, type RangeKind, saveRole } from './change.ts'
 import { Grants } from './grants.tsx'
@@ -17,16 +18,17 @@ export function Roles(props: PartProps) {
   const holders = (name: string) =>
     users.filter((user) => user.roles.includes(name)).map((user) => user.name)
   return (
-    <section>
-      <header class="bar">
-        <h2>{session.isRoot ? 'Roles' : 'Your roles'}</h2>
-        <span class="space" />
-        {session.isRoot && (
+    <Card
+      title={session.isRoot ? 'Roles' : 'Your roles'}
+      isFlush
+      actions={
+        session.isRoot && (
           <button type="button" onClick={() => setTask('new')}>
             Add role
           </button>
-        )}
-      </header>
+        )
+      }
+    >
       <Table
         items={roles}
         keyOf={({ name }) => name}
@@ -59,7 +61,7 @@ export function Roles(props: PartProps) {
           </p>
         </ConfirmDialog>
       )}
-    </section>
+    </Card>
   )
 }
 

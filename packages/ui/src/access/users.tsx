@@ -3,6 +3,7 @@ import { UserDelete } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
 import { rawOf } from '../keys/raw.ts'
 import { ConfirmDialog } from '../parts/dialog.tsx'
+import { Card } from '../parts/layout.tsx'
 import { Table } from '../parts/table.tsx'
 import { saveUser } from './change.ts'
 import { Grants } from './grants.tsx'
@@ -18,24 +19,27 @@ export function Users(props: PartProps) {
   const close = () => setTask(null)
   const rightsForQuery = (user: User) => rightsOf(user, roles, rawOf(query))
   return (
-    <section>
-      <header class="bar">
-        <h2>{session.isRoot ? 'Users' : 'Your user'}</h2>
-        <span class="space" />
-        <input
-          type="search"
-          aria-label="Check access to a key"
-          placeholder="Check access to a key…"
-          spellcheck={false}
-          value={query}
-          onInput={(event) => setQuery(event.currentTarget.value)}
-        />
-        {session.isRoot && (
-          <button type="button" onClick={() => setTask('new')}>
-            Add user
-          </button>
-        )}
-      </header>
+    <Card
+      title={session.isRoot ? 'Users' : 'Your user'}
+      isFlush
+      actions={
+        <>
+          <input
+            type="search"
+            aria-label="Check access to a key"
+            placeholder="Check access to a key"
+            spellcheck={false}
+            value={query}
+            onInput={(event) => setQuery(event.currentTarget.value)}
+          />
+          {session.isRoot && (
+            <button type="button" onClick={() => setTask('new')}>
+              Add user
+            </button>
+          )}
+        </>
+      }
+    >
       <Table
         items={users}
         keyOf={({ name }) => name}
@@ -76,7 +80,7 @@ export function Users(props: PartProps) {
           </p>
         </ConfirmDialog>
       )}
-    </section>
+    </Card>
   )
 }
 

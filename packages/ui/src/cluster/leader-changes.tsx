@@ -1,6 +1,8 @@
 /** Lists recent leader changes and their causes. */
 import { useEffect, useState } from 'preact/hooks'
 import { type LeaderChange, readLeaderChanges } from '../operations/events.ts'
+import { Card } from '../parts/layout.tsx'
+import { RelativeTime } from '../parts/relative-time.tsx'
 import { Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
 import type { ClusterInfo } from './poll.ts'
@@ -22,19 +24,18 @@ export function LeaderChanges({ session, cluster }: LeaderChangesProps) {
     void readLeaderChanges(session, names.split(',')).then(setChanges)
   }, [session, names, leader])
   return (
-    <section>
-      <h2>Leader changes</h2>
+    <Card title="Leader changes" isFlush>
       <Table
         items={changes.slice(0, MAX_CHANGES)}
         keyOf={({ at, term }) => `${Number(at)} ${term}`}
         empty="No recent leader changes."
         columns={[
-          { title: 'Time', cell: ({ at }) => at.toLocaleString() },
+          { title: 'Time', cell: ({ at }) => <RelativeTime time={at} /> },
           { title: 'Term', className: 'number', cell: ({ term }) => term },
           { title: 'Leader', cell: ({ leader }) => leader ?? 'none' },
           { title: 'Reason', cell: ({ reason }) => reason },
         ]}
       />
-    </section>
+    </Card>
   )
 }

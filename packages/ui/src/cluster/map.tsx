@@ -47,14 +47,7 @@ export function WorldMap({ cluster: { members, leader } }: { readonly cluster: C
         <path class="land" d={DOTS} />
         {center !== undefined &&
           pins.map(({ member, x, y }) => (
-            <line
-              key={member.id}
-              class={stateLabels(member).join(' ')}
-              x1={center.x}
-              y1={center.y}
-              x2={x}
-              y2={y}
-            />
+            <line key={member.id} class={member.state} x1={center.x} y1={center.y} x2={x} y2={y} />
           ))}
       </svg>
       <ul aria-label="Members on the map">
@@ -64,7 +57,7 @@ export function WorldMap({ cluster: { members, leader } }: { readonly cluster: C
             class={`pin ${x > WIDTH * 0.75 ? 'at-edge' : ''}`}
             style={{ left: `${(x / WIDTH) * 100}%`, top: `${(y / HEIGHT) * 100}%` }}
           >
-            <span class={`state ${stateLabels(member).join(' ')}`}>
+            <span class={`state ${member.state}`}>
               <span>
                 {member.name} <span class="hint">{pinLabel(member, leader)}</span>
               </span>
@@ -79,7 +72,7 @@ export function WorldMap({ cluster: { members, leader } }: { readonly cluster: C
   )
 }
 
-/** Returns the member's state labels, which double as CSS class names. */
+/** Returns the member's state, followed by "asleep" if it is. */
 export function stateLabels({ state, vitals }: MemberInfo): readonly string[] {
   return vitals?.isAwake === false ? [state, 'asleep'] : [state]
 }
@@ -93,6 +86,8 @@ function pinLabel(member: MemberInfo, leader: MemberInfo | null): string {
   const ms = leaderRtt(member, leader)
   const colo = member.vitals?.colo ?? ''
   const what =
-    member.state === 'follower' && ms !== undefined ? `${Math.round(ms)} ms` : member.state
+    ['follower', 'replica'].includes(member.state) && ms !== undefined
+      ? `${Math.round(ms)} ms`
+      : member.state
   return colo === '' ? what : `${colo}, ${what}`
 }

@@ -3,6 +3,7 @@ import { MemberAdd, MemberPromote, MemberRemove, MoveLeader } from '@quorate/cli
 import { useState } from 'preact/hooks'
 import { formatBytes } from '../keys/raw.ts'
 import { ConfirmDialog } from '../parts/dialog.tsx'
+import { Card } from '../parts/layout.tsx'
 import { type Column, Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
 import { leaderRtt, stateLabels } from './map.tsx'
@@ -22,16 +23,17 @@ export function Members({ session, cluster, onDone }: MembersProps) {
   const [selected, setSelected] = useState<{ task: Task; member: MemberInfo } | 'add' | null>(null)
   const close = () => setSelected(null)
   return (
-    <section>
-      <header class="bar">
-        <h2>Members</h2>
-        <span class="space" />
-        {session.isRoot && (
+    <Card
+      title="Members"
+      isFlush
+      actions={
+        session.isRoot && (
           <button type="button" onClick={() => setSelected('add')}>
             Add member
           </button>
-        )}
-      </header>
+        )
+      }
+    >
       <Table
         items={cluster.members}
         keyOf={({ id }) => id}
@@ -61,7 +63,7 @@ export function Members({ session, cluster, onDone }: MembersProps) {
           onClose={close}
         />
       )}
-    </section>
+    </Card>
   )
 }
 
@@ -86,9 +88,7 @@ function columnsFor({ leader }: ClusterInfo): readonly Column<MemberInfo>[] {
     {
       title: 'State',
       cell: (member) => (
-        <span class={`state ${stateLabels(member).join(' ')}`}>
-          {stateLabels(member).join(', ')}
-        </span>
+        <span class={`state ${member.state}`}>{stateLabels(member).join(', ')}</span>
       ),
     },
     {
@@ -127,9 +127,9 @@ function Database({ size, quota }: { readonly size: bigint; readonly quota: bigi
   if (quota === 0n) return <>{formatBytes(Number(size))}</>
   const share = Number(size) / Number(quota)
   return (
-    <span class="database">
+    <span class="database" title={`Quota: ${formatBytes(Number(quota))}`}>
       <meter value={share} high={0.8} optimum={0} aria-label="Quota usage" />
-      {formatBytes(Number(size))} of {formatBytes(Number(quota))}
+      {formatBytes(Number(size))}
     </span>
   )
 }

@@ -4,6 +4,7 @@ import { MemberList, Status, type StatusResponse } from '@quorate/client/rpc'
 import { createContext } from 'preact'
 import { useContext, useEffect, useState } from 'preact/hooks'
 import { parseVitals, type Vitals } from '../../../../src/base/vitals.ts'
+import { replicaRegion } from '../../../../src/cluster/replicas.ts'
 import { startPolling } from '../parts/polling.ts'
 import type { Session } from '../session.ts'
 import { type Bill, Meter } from './bill.ts'
@@ -18,7 +19,7 @@ const METRICS_POLL_MS = 9000
 const MAX_POLLS = 100
 
 /** A `joining` member has been added but has not received the data yet. */
-export type State = 'leader' | 'follower' | 'learner' | 'joining' | 'unreachable'
+export type State = 'leader' | 'follower' | 'learner' | 'replica' | 'joining' | 'unreachable'
 
 export interface MemberInfo {
   readonly id: bigint
@@ -26,6 +27,8 @@ export interface MemberInfo {
   /** The member's region, or an empty string if it is unknown. */
   readonly region: string
   readonly isLearner: boolean
+  /** A read replica is a learner that is never promoted. */
+  readonly isReplica: boolean
   readonly state: State
   /** Null if the member is unreachable. */
   readonly status: StatusResponse | null
@@ -87,14 +90,26 @@ async function pollCluster(
       member.readAtMs = startedAt
       member.vitals = await readVitals(session, name).catch(() => null)
     }
-    return { id, name, region, isLearner, isJoining, status, latencyMs, vitals: member.vitals }
+    const isReplica = replicaRegion({ isLearner, peerURLs }) !== null
+    return {
+      id,
+      name,
+      region,
+      isLearner,
+      isReplica,
+      isJoining,
+      status,
+      latencyMs,
+      vitals: member.vitals,
+    }
   })
   const results = (await Promise.all(requests)).sort((a, b) => a.name.localeCompare(b.name, 'en'))
   const responses = results.flatMap(({ status }) => status ?? [])
   const newest = responses.toSorted((a, b) => Number(b.raftTerm - a.raftTerm))[0]
   const all = results.map(({ isJoining, ...member }): MemberInfo => {
     const { id, isLearner, status } = member
-    const role = id === newest?.leader ? 'leader' : isLearner ? 'learner' : 'follower'
+    const nonVoter = member.isReplica ? 'replica' : 'learner'
+    const role = id === newest?.leader ? 'leader' : isLearner ? nonVoter : 'follower'
     return { ...member, state: isJoining ? 'joining' : status === null ? 'unreachable' : role }
   })
   const cluster: ClusterInfo = {

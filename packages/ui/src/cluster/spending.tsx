@@ -34,10 +34,9 @@ export function Spending({ bill }: { readonly bill: Bill | null }) {
           Wake-up causes: {wakes.map(([cause, times]) => `${cause} (${count(times)})`).join(', ')}.
         </p>
       )}
-      <p class="hint">
-        Based on member usage since this page was opened (up to one hour), at Cloudflare's rates
-        beyond a plan's included usage. Includes this page's own requests. Excludes the edge Worker
-        and storage.
+      <p class="hint fine-print">
+        At Cloudflare's rates beyond a plan's included usage, for up to an hour since you opened the
+        dashboard. Includes its own requests, but not the edge Worker or storage.
       </p>
     </>
   )

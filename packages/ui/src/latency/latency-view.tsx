@@ -4,7 +4,7 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
 import { HorizontalScroll } from '../parts/horizontal-scroll.tsx'
-import { PageHeader } from '../parts/layout.tsx'
+import { Card, PageHeader } from '../parts/layout.tsx'
 import type { Session } from '../session.ts'
 import { KINDS, type Kind, measure, NEAREST, ROUNDS, readMembers, type Sample } from './measure.ts'
 
@@ -44,13 +44,14 @@ export function LatencyView({ session }: { readonly session: Session }) {
   }
   return (
     <div class="page">
-      <PageHeader title="Latency" />
-      <section>
-        <h2>Latency from this browser</h2>
-        <p>
-          Reads and writes a temporary key {ROUNDS} times through each member, then deletes it. This
-          wakes a sleeping cluster.
-        </p>
+      <PageHeader
+        title="Latency"
+        description="How long reads, writes and watches take through each member."
+      />
+      <Card
+        title="Latency from this browser"
+        description={`Reads and writes a temporary key ${ROUNDS} times through each voter, then deletes it. This wakes a sleeping cluster.`}
+      >
         <form
           class="bar"
           onSubmit={(event) => {
@@ -60,7 +61,7 @@ export function LatencyView({ session }: { readonly session: Session }) {
           }}
         >
           <input
-            class="mono"
+            class="mono latency-key"
             aria-label="Temporary key"
             required
             spellcheck={false}
@@ -73,7 +74,7 @@ export function LatencyView({ session }: { readonly session: Session }) {
           </button>
         </form>
         {error !== null && <Failure>{error}</Failure>}
-      </section>
+      </Card>
       {samples.length > 0 && (
         <Results members={members} samples={samples} failures={failures} isBusy={isBusy} />
       )}
@@ -100,9 +101,9 @@ function Results({ members, samples, failures, isBusy }: ResultsProps) {
   }))
   const max = Math.max(...rows.flatMap(({ cells }) => cells.map(computeMedian)))
   return (
-    <section aria-busy={isBusy}>
+    <Card title="Results" description={`A full bar is ${formatMs(max)} ms.`} isFlush>
       <HorizontalScroll>
-        <table class="latency">
+        <table class="latency records" aria-busy={isBusy}>
           <thead>
             <tr>
               <th>Member</th>
@@ -121,7 +122,9 @@ function Results({ members, samples, failures, isBusy }: ResultsProps) {
                   </td>
                 ) : (
                   cells.map((times, i) => (
-                    <td key={kinds[i]}>{times.length > 0 && <Times times={times} max={max} />}</td>
+                    <td key={kinds[i]} data-title={KINDS[kinds[i] as Kind]}>
+                      {times.length > 0 && <Times times={times} max={max} />}
+                    </td>
                   ))
                 )}
               </tr>
@@ -134,7 +137,7 @@ function Results({ members, samples, failures, isBusy }: ResultsProps) {
           ? 'Measuring…'
           : 'Median, with minimum and maximum. A serializable read is served by one member and may be stale. All other operations wait for a quorum.'}
       </p>
-    </section>
+    </Card>
   )
 }
 
@@ -153,11 +156,13 @@ function Times({ times, max }: TimesProps) {
   const median = computeMedian(times)
   return (
     <>
-      <b>{formatMs(median)}</b>{' '}
+      <b>{formatMs(median)} ms</b>{' '}
       <span class="hint">
-        {formatMs(times[0] ?? 0)}–{formatMs(times.at(-1) ?? 0)} ms
+        {formatMs(times[0] ?? 0)}–{formatMs(times.at(-1) ?? 0)}
       </span>
-      <div class="amount" style={{ width: `${Math.max(1, (median / max) * 100)}%` }} />
+      <div class="amount">
+        <div style={{ width: `${Math.max(1, (median / max) * 100)}%` }} />
+      </div>
     </>
   )
 }

@@ -29,10 +29,10 @@ export interface Sample {
   readonly ms: number
 }
 
-/** Returns the names of the members that have started. */
+/** Returns the names of the voters that have started. A learner cannot serve writes. */
 export async function readMembers({ client }: Session): Promise<readonly string[]> {
   const { members } = await client.call(MemberList, { linearizable: false })
-  return members.flatMap(({ name }) => name || []).sort()
+  return members.flatMap(({ name, isLearner }) => (isLearner ? [] : name || [])).sort()
 }
 
 /**

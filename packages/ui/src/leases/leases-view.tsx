@@ -3,7 +3,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import { formatKey, previewValue } from '../keys/raw.ts'
 import { Failure } from '../parts/dialog.tsx'
-import { PageHeader } from '../parts/layout.tsx'
+import { Card, PageHeader } from '../parts/layout.tsx'
 import { startPolling } from '../parts/polling.ts'
 import { Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
@@ -19,30 +19,34 @@ const MAX_LISTED_KEYS = 5
 export function LeasesView({ session }: { readonly session: Session }) {
   const [limit, setLimit] = useState(PAGE_SIZE)
   const { found, error } = useLeases(session, limit)
+  const header = (
+    <PageHeader
+      title="Leases"
+      description="Keys that expire, and the locks and elections built on them."
+    />
+  )
   if (found === null)
     return (
       <div class="page">
-        <PageHeader title="Leases" />
-        {error === null ? <p class="hint">Loading…</p> : <Failure>{error}</Failure>}
+        {header}
+        {error === null ? <p class="loading">Loading…</p> : <Failure>{error}</Failure>}
       </div>
     )
   return (
     <div class="page">
-      <PageHeader title="Leases" />
+      {header}
       {error !== null && <Failure>{error}</Failure>}
-      <section>
-        <h2>Locks and elections</h2>
+      <Card title="Locks and elections" isFlush>
         <Queues queues={found.queues} />
-      </section>
-      <section>
-        <h2>Leases</h2>
+      </Card>
+      <Card title="Active leases" isFlush>
         <LeaseTable leases={found.leases} />
         {found.count > limit && (
           <button type="button" onClick={() => setLimit(limit + PAGE_SIZE)}>
             Show more ({found.count.toLocaleString('en')} total)
           </button>
         )}
-      </section>
+      </Card>
     </div>
   )
 }
@@ -100,9 +104,10 @@ function LeaseTable({ leases }: { readonly leases: readonly Lease[] }) {
         {
           title: 'Expires in',
           className: 'number',
-          cell: ({ expiresAtMs }) => `${Math.max(0, Math.round((expiresAtMs - now) / 1000))} s`,
+          cell: ({ expiresAtMs }) =>
+            formatDuration(Math.max(0, Math.round((expiresAtMs - now) / 1000))),
         },
-        { title: 'Granted TTL', className: 'number', cell: ({ ttl }) => `${ttl} s` },
+        { title: 'Granted TTL', className: 'number', cell: ({ ttl }) => formatDuration(ttl) },
         {
           title: 'Keys',
           className: 'mono cut',
@@ -114,4 +119,11 @@ function LeaseTable({ leases }: { readonly leases: readonly Lease[] }) {
       ]}
     />
   )
+}
+
+function formatDuration(seconds: number): string {
+  if (seconds < 60) return `${seconds} s`
+  const minutes = Math.floor(seconds / 60)
+  if (minutes < 60) return `${minutes} min ${seconds % 60} s`
+  return `${Math.floor(minutes / 60)} h ${minutes % 60} min`
 }

@@ -3,6 +3,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
+import { Card } from '../parts/layout.tsx'
 import { Table } from '../parts/table.tsx'
 import { clusterName, deploymentURL, type Session } from '../session.ts'
 import { type Backup, backUp, listBackups } from './bucket.ts'
@@ -24,10 +25,10 @@ export function Backups({ session }: { readonly session: Session }) {
     void read()
   }, [session])
   return (
-    <section>
-      <header class="bar">
-        <h2>Backups</h2>
-        <span class="space" />
+    <Card
+      title="Backups"
+      isFlush
+      actions={
         <label class="button">
           Restore from file
           <input
@@ -40,7 +41,8 @@ export function Backups({ session }: { readonly session: Session }) {
             }}
           />
         </label>
-      </header>
+      }
+    >
       {error !== null && <Failure>{error}</Failure>}
       {restored !== null && (
         <p class="note" role="status">
@@ -48,7 +50,7 @@ export function Backups({ session }: { readonly session: Session }) {
           <a href={`${deploymentURL}/clusters/${restored.name}/ui`}>Open its dashboard</a>
         </p>
       )}
-      {backups === undefined && error === null && <p class="hint">Loading…</p>}
+      {backups === undefined && error === null && <p class="loading">Loading…</p>}
       {backups === null && <NoBucket />}
       {backups != null && (
         <>
@@ -85,7 +87,7 @@ export function Backups({ session }: { readonly session: Session }) {
           onClose={() => setSource(null)}
         />
       )}
-    </section>
+    </Card>
   )
 }
 

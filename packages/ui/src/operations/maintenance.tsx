@@ -6,6 +6,7 @@ import { formatBytes } from '../keys/raw.ts'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { downloadFile, fileTimestamp } from '../parts/download.ts'
+import { Card } from '../parts/layout.tsx'
 import { clusterName, type Session } from '../session.ts'
 
 export interface MaintenanceProps {
@@ -17,8 +18,7 @@ export interface MaintenanceProps {
 export function Maintenance({ session, cluster, onDone }: MaintenanceProps) {
   const [isCompacting, setCompacting] = useState(false)
   return (
-    <section>
-      <h2>Maintenance</h2>
+    <Card title="Maintenance" isFlush>
       <SnapshotTask session={session} />
       <div class="task">
         <p>
@@ -40,7 +40,7 @@ export function Maintenance({ session, cluster, onDone }: MaintenanceProps) {
           onClose={() => setCompacting(false)}
         />
       )}
-    </section>
+    </Card>
   )
 }
 

@@ -1,7 +1,6 @@
 /** The Operations tab: maintenance, backups and the audit log. */
 
 import { useCluster } from '../cluster/poll.ts'
-import { Failure } from '../parts/dialog.tsx'
 import { PageHeader } from '../parts/layout.tsx'
 import type { Session } from '../session.ts'
 import { Backups } from './backups.tsx'
@@ -11,22 +10,21 @@ import { RecentChanges } from './recent-changes.tsx'
 export function OperationsView({ session }: { readonly session: Session }) {
   return (
     <div class="page">
-      <PageHeader title="Operations" />
+      <PageHeader title="Operations" description="Maintenance, backups and the audit log." />
       {session.isRoot ? (
         <Operations session={session} />
       ) : (
-        <p class="empty">This tab requires the root role.</p>
+        <p class="empty">This page requires the root role.</p>
       )}
     </div>
   )
 }
 
 function Operations({ session }: { readonly session: Session }) {
-  const { polls, error, refresh } = useCluster()
+  const { polls, refresh } = useCluster()
   const cluster = polls.at(-1)
   return (
     <>
-      {error !== null && <Failure>{error}</Failure>}
       {cluster !== undefined && (
         <Maintenance session={session} cluster={cluster} onDone={refresh} />
       )}

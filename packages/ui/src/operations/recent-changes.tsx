@@ -2,7 +2,9 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { MemberInfo } from '../cluster/poll.ts'
 import { Failure } from '../parts/dialog.tsx'
+import { Card } from '../parts/layout.tsx'
 import { startPolling } from '../parts/polling.ts'
+import { RelativeTime } from '../parts/relative-time.tsx'
 import { Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
 import { type AdminChange, readChanges } from './events.ts'
@@ -32,22 +34,21 @@ export function RecentChanges({ session, members }: RecentChangesProps) {
     return startPolling(poll, POLL_MS, setError)
   }, [session, names])
   return (
-    <section>
-      <h2>Recent admin changes</h2>
-      <p class="hint">
-        The last 50 changes per member to users, roles, members, alarms, compaction and clusters.
-        The logs have the full history, including rejected requests.
-      </p>
+    <Card
+      title="Recent admin changes"
+      description="The last 50 changes per member to users, roles, members, alarms, compaction and clusters. The logs have the full history, including rejected requests."
+      isFlush
+    >
       {error !== null && <Failure>{error}</Failure>}
       {changes === null ? (
-        <p class="hint">Loading…</p>
+        <p class="loading">Loading…</p>
       ) : (
         <Table
           items={changes.slice(0, limit)}
           keyOf={({ trace, change }) => `${trace} ${change}`}
           empty="No admin changes yet. Writes to keys are not listed here."
           columns={[
-            { title: 'Time', cell: ({ at }) => at.toLocaleString() },
+            { title: 'Time', cell: ({ at }) => <RelativeTime time={at} /> },
             { title: 'User', cell: actorName },
             {
               title: 'Change',
@@ -62,7 +63,7 @@ export function RecentChanges({ session, members }: RecentChangesProps) {
           Show all {changes.length}
         </button>
       )}
-    </section>
+    </Card>
   )
 }
 

@@ -1,16 +1,19 @@
-/** The start page: health, regions and cost. */
+/** The start page: health, regions, recent changes and cost. */
 import { Range } from '@quorate/client/rpc'
-import { KeyRound } from 'lucide'
 import { useEffect, useState } from 'preact/hooks'
-import { WorldMap } from '../cluster/map.tsx'
-import { useCluster } from '../cluster/poll.ts'
+import { stateLabels, WorldMap } from '../cluster/map.tsx'
+import { type ClusterInfo, useCluster } from '../cluster/poll.ts'
+import { REGIONS } from '../cluster/regions.ts'
 import { Spending } from '../cluster/spending.tsx'
-import { Failure } from '../parts/dialog.tsx'
-import { Facts } from '../parts/facts.tsx'
-import { Badge, Card, EmptyState, PageHeader } from '../parts/layout.tsx'
+import { Summary } from '../cluster/summary.tsx'
+import { Badge, Card, PageHeader } from '../parts/layout.tsx'
+import { lazy } from '../parts/lazy.tsx'
 import { hrefOf } from '../router.ts'
-import { clusterName, type Session } from '../session.ts'
+import { clusterName, clusterURL, deploymentURL, type Session } from '../session.ts'
 import { findProblems } from '../shell/problems.ts'
+
+const Timeline = lazy(async () => (await import('../changes/timeline.tsx')).Timeline)
+const RECENT_REVISIONS = 5
 
 export function Overview({ session }: { readonly session: Session }) {
   const { polls, error } = useCluster()
@@ -29,46 +32,102 @@ export function Overview({ session }: { readonly session: Session }) {
   const isHealthy = cluster?.leader != null && reachable === cluster.members.length
   return (
     <div class="page">
-      <PageHeader title="Overview" description={`Cluster ${clusterName}`}>
+      <PageHeader
+        title="Overview"
+        description={`The health and activity of the ${clusterName} cluster.`}
+      >
         {problem !== undefined && <Badge tone={problem.tone}>Needs attention</Badge>}
         {problem === undefined && error === null && isHealthy && <Badge tone="good">Healthy</Badge>}
       </PageHeader>
-      {error !== null && <Failure>{error}</Failure>}
-      {isEmpty && (
-        <Card isFlush>
-          <EmptyState icon={KeyRound} title="This cluster has no keys yet">
-            <p>Create one here, with the client, or with the CLI.</p>
-            <pre>await client.put('flags/dark-mode', 'true')</pre>
-            <pre>quorate put flags/dark-mode true</pre>
-            <a class="button primary" href={hrefOf({ page: 'keys', prefix: '', isCreating: true })}>
-              Create a key
-            </a>
-          </EmptyState>
-        </Card>
-      )}
+      {isEmpty && <FirstStep user={session.user} />}
+      {cluster !== undefined && <Summary cluster={cluster} />}
+      {cluster === undefined && error === null && <p class="loading">Loading…</p>}
       {cluster !== undefined && (
-        <>
-          <Card>
-            <Facts
-              facts={[
-                ['Reachable members', `${reachable} of ${cluster.members.length}`],
-                ['Leader', cluster.leader?.name ?? 'none'],
-                ['Revision', cluster.revision],
-              ]}
-            />
-          </Card>
-          <div class="overview">
-            <Card title="Regions">
-              <WorldMap cluster={cluster} />
-            </Card>
+        <div class="overview">
+          <div>
+            <Regions cluster={cluster} />
             {cluster.members.some(({ vitals }) => vitals !== null) && (
               <Card title="Estimated cost">
                 <Spending bill={cluster.bill} />
               </Card>
             )}
           </div>
-        </>
+          <Card
+            title="Recent changes"
+            actions={
+              <a class="button small" href={hrefOf({ page: 'changes', prefix: '' })}>
+                View all
+              </a>
+            }
+          >
+            <Timeline session={session} keys={{ prefix: '' }} limit={RECENT_REVISIONS} compact />
+          </Card>
+        </div>
       )}
     </div>
+  )
+}
+
+function Regions({ cluster }: { readonly cluster: ClusterInfo }) {
+  return (
+    <Card
+      title="Regions"
+      actions={
+        <a class="button small" href={hrefOf({ page: 'cluster' })}>
+          View members
+        </a>
+      }
+    >
+      <WorldMap cluster={cluster} />
+      <ul class="regions">
+        {cluster.members.map((member) => (
+          <li key={member.id}>
+            <span class={`state ${member.state}`}>
+              {REGIONS[member.region]?.title ?? 'Automatic placement'}
+            </span>
+            <span class="hint">
+              {member.isReplica ? 'Read replica' : member.name}
+              {stateLabels(member).map((label) => label !== 'replica' && `, ${label}`)}
+            </span>
+          </li>
+        ))}
+      </ul>
+    </Card>
+  )
+}
+
+function FirstStep({ user }: { readonly user: string | null }) {
+  const credentials = user === null ? '' : ', username, password'
+  const command = [
+    'quorate put flags/dark-mode true',
+    `--endpoints ${deploymentURL}`,
+    ...(clusterName === 'default' ? [] : [`--cluster-name ${clusterName}`]),
+    ...(user === null ? [] : ['--user <name>']),
+  ].join(' \\\n  ')
+  const client = `import { connect } from '@quorate/client'
+
+const q = connect({ url: '${clusterURL}'${credentials} })
+await q.put('flags/dark-mode', 'true')`
+  return (
+    <Card
+      title="This cluster has no keys yet"
+      description="Create the first one here, from your app, or from a terminal."
+      actions={
+        <a class="button primary" href={hrefOf({ page: 'keys', prefix: '', isCreating: true })}>
+          Create a key
+        </a>
+      }
+    >
+      <div class="first-step">
+        <div class="stack">
+          <h3>Client</h3>
+          <pre>{client}</pre>
+        </div>
+        <div class="stack">
+          <h3>CLI</h3>
+          <pre>{command}</pre>
+        </div>
+      </div>
+    </Card>
   )
 }

@@ -15,3 +15,22 @@ export function Facts({ facts }: FactsProps) {
     </dl>
   )
 }
+
+export interface StatsProps {
+  readonly stats: readonly (readonly [name: string, value: string, detail: string])[]
+}
+
+/** The four figures at the top of a page. */
+export function Stats({ stats }: StatsProps) {
+  return (
+    <dl class="stats">
+      {stats.map(([name, value, detail]) => (
+        <div key={name} class="card">
+          <dt>{name}</dt>
+          <dd>{value}</dd>
+          <dd>{detail}</dd>
+        </div>
+      ))}
+    </dl>
+  )
+}

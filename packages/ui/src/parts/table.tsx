@@ -50,7 +50,7 @@ export function Table<T>(props: TableProps<T>) {
   if (items.length === 0) return <p class="empty">{empty}</p>
   return (
     <HorizontalScroll>
-      <table>
+      <table class="records">
         <thead>
           <tr>
             {columns.map(({ title, className }) => (
@@ -75,6 +75,7 @@ export function Table<T>(props: TableProps<T>) {
                     key={title}
                     scope={i === 0 ? 'row' : undefined}
                     class={className}
+                    data-title={title}
                     title={tooltip?.(item)}
                   >
                     {cell(item)}

@@ -1,15 +1,23 @@
 /** The reference page for one API endpoint: its request fields and a form to try it. */
 import { useState } from 'preact/hooks'
+import { Badge, Card } from '../parts/layout.tsx'
 import { type Call, messageName, type OpenAPI, resolveSchema, type Schema } from './document.ts'
 import { TryIt } from './try-it.tsx'
 
 export function CallPanel({ call, document }: { call: Call; document: OpenAPI }) {
+  const hasFields = Object.keys(resolveSchema(call.request, document).properties ?? {}).length > 0
   return (
     <article class="call">
       <h1>{call.summary}</h1>
-      <p class="mono">POST {call.path}</p>
+      <p class="mono break">
+        <Badge tone="accent">POST</Badge> {call.path}
+      </p>
       {call.description && <Prose text={call.description} />}
-      <Fields schema={call.request} document={document} />
+      {hasFields && (
+        <Card title="Request fields">
+          <Fields schema={call.request} document={document} />
+        </Card>
+      )}
       <TryIt call={call} document={document} />
     </article>
   )

@@ -3,6 +3,7 @@ import { render } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
 import { Logo } from '../parts/logo.tsx'
+import { applyTheme } from '../shell/theme.tsx'
 import { CallPanel } from './call-panel.tsx'
 import { listCalls, type OpenAPI } from './document.ts'
 
@@ -41,8 +42,12 @@ function Reference() {
         </span>
         <span class="hint">HTTP API {document.info.version}</span>
         <span class="space" />
-        <a href="ui">Dashboard</a>
-        <a href="openapi.json">OpenAPI</a>
+        <a class="button small" href="ui">
+          Dashboard
+        </a>
+        <a class="button small" href="openapi.json">
+          OpenAPI
+        </a>
       </header>
       <main class="reference">
         <nav aria-label="Endpoints">
@@ -88,4 +93,5 @@ function Reference() {
   )
 }
 
+applyTheme()
 render(<Reference />, document.body)

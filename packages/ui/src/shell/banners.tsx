@@ -16,6 +16,10 @@ const UPGRADE: Problem = {
     'Features that need the new data format are off. Once you no longer need to roll back, run "quorate upgrade finalize".',
 }
 
+function disconnected(error: string): Problem {
+  return { tone: 'danger', title: "Cannot read the cluster's status", advice: error }
+}
+
 /** Checks for an unfinalized upgrade, and repeats the check only until there is none. */
 function useIsUpgrading(session: Session): boolean {
   const [isUpgrading, setUpgrading] = useState(false)
@@ -34,8 +38,11 @@ function useIsUpgrading(session: Session): boolean {
 }
 
 export function Banners({ session }: { readonly session: Session }) {
-  const { polls } = useCluster()
-  const problems = [...findProblems(polls), ...(useIsUpgrading(session) ? [UPGRADE] : [])]
+  const { polls, error } = useCluster()
+  const problems = [
+    ...(error === null ? findProblems(polls) : [disconnected(error)]),
+    ...(useIsUpgrading(session) ? [UPGRADE] : []),
+  ]
   return (
     <>
       {problems.map(({ tone, title, advice }) => (

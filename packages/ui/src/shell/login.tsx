@@ -21,9 +21,12 @@ export function Login({ onSession }: { readonly onSession: (session: Session | n
   }
   return (
     <main class="alone">
-      <form class="login" onSubmit={submit}>
+      <form class="login card" onSubmit={submit}>
         <Logo />
-        <h1>Log in to {clusterName}</h1>
+        <div>
+          <h1>Log in to Quorate</h1>
+          <p class="hint break">Cluster {clusterName}</p>
+        </div>
         <label>
           Username
           <input name="name" autocomplete="username" required />

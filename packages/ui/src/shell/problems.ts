@@ -9,7 +9,7 @@ export interface Problem {
 }
 
 /** A member counts as down after it has missed this many polls in a row. */
-const MISSED_POLLS = 3
+const MISSED_POLLS = 2
 
 export function findProblems(polls: readonly ClusterInfo[]): readonly Problem[] {
   const { members = [] } = polls.at(-1) ?? {}

@@ -12,7 +12,7 @@ import {
   Wrench,
   X,
 } from 'lucide'
-import { useEffect, useState } from 'preact/hooks'
+import { useEffect, useRef, useState } from 'preact/hooks'
 import { Icon } from '../parts/icon.tsx'
 import { Logo } from '../parts/logo.tsx'
 import { hrefOf, type Route } from '../router.ts'
@@ -46,6 +46,17 @@ export interface SidebarProps {
 export function Sidebar({ session, route, onLogOut }: SidebarProps) {
   const [isOpen, setOpen] = useState(false)
   useEffect(() => setOpen(false), [route])
+  const toggle = useRef<HTMLButtonElement>(null)
+  useEffect(() => {
+    if (!isOpen) return undefined
+    const onKeyDown = ({ key }: KeyboardEvent) => {
+      if (key !== 'Escape' || document.querySelector(':popover-open') !== null) return
+      setOpen(false)
+      toggle.current?.focus()
+    }
+    addEventListener('keydown', onKeyDown)
+    return () => removeEventListener('keydown', onKeyDown)
+  }, [isOpen])
   const current = sectionOf(route)
   return (
     <header class={isOpen ? 'sidebar open' : 'sidebar'}>
@@ -57,6 +68,7 @@ export function Sidebar({ session, route, onLogOut }: SidebarProps) {
         <Switcher session={session} />
         <button
           type="button"
+          ref={toggle}
           class="ghost square sidebar-toggle"
           aria-label="Menu"
           aria-expanded={isOpen}

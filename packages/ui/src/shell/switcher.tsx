@@ -1,4 +1,4 @@
-import { ChevronsUpDown } from 'lucide'
+import { ChevronsUpDown, Database } from 'lucide'
 import { useEffect, useState } from 'preact/hooks'
 import { Icon } from '../parts/icon.tsx'
 import { Menu } from '../parts/menu.tsx'
@@ -21,7 +21,18 @@ export function Switcher({ session }: { readonly session: Session }) {
       .catch(() => {})
   }, [session])
   const choices = [...new Set(['default', clusterName, ...names])]
-  if (choices.length === 1) return <span class="switcher cut">{clusterName}</span>
+  const current = (
+    <>
+      <Icon of={Database} />
+      <span class="cut space">{clusterName}</span>
+    </>
+  )
+  if (choices.length === 1)
+    return (
+      <span class="switcher" title="Cluster">
+        {current}
+      </span>
+    )
   const items = choices.map((name) => ({
     title: name,
     isChecked: name === clusterName,
@@ -30,7 +41,7 @@ export function Switcher({ session }: { readonly session: Session }) {
   }))
   return (
     <Menu label={`Switch cluster: ${clusterName}`} className="switcher" items={items}>
-      <span class="cut">{clusterName}</span>
+      {current}
       <Icon of={ChevronsUpDown} />
     </Menu>
   )
