@@ -13,7 +13,6 @@ import {
   type PageOptions,
   useBrowser,
 } from './pages.ts'
-import { screenshotDifference } from './pictures.ts'
 
 let server: Server
 let url: string
@@ -118,6 +117,8 @@ test('switches clusters, and shows the first step in an empty one', async () => 
   await page.getByRole('menuitemradio', { name: 'fresh' }).click()
   await page.getByText('This cluster has no keys yet').waitFor()
   await page.getByText('Healthy').waitFor()
+  await page.getByRole('link', { name: 'Create a key' }).click()
+  await page.locator('.editor').waitFor()
 })
 
 test('shows banners for an alarm and an unfinalized upgrade', async () => {
@@ -169,7 +170,7 @@ test('measures the latency to each member and deletes its test keys', async () =
   await page.getByText('Median, with minimum and maximum').waitFor()
   for (const target of ['nearest', 'm1', 'm2', 'm3']) {
     const row = page.getByRole('row', {
-      name: new RegExp(`^${target}( [\\d.]+ [\\d.]+–[\\d.]+ ms){4}$`),
+      name: new RegExp(`^${target}( [\\d.]+ ms [\\d.]+–[\\d.]+){4}$`),
     })
     expect(await row.count(), target).toBe(1)
   }
@@ -194,43 +195,44 @@ test('shows a lock’s holder and the leases of its waiters', async () => {
   await next.release()
 })
 
+/** Lists the elements that extend past the window's right edge, or that scroll sideways. */
+const OVERFLOWING = `[...document.querySelectorAll('html, .card, .wide, .pin, button, h1')]
+  .filter((element) => element.checkVisibility() && !element.matches('.skip'))
+  .filter((element) => element.getBoundingClientRect().right > innerWidth + 1 ||
+    (element.matches('html, .wide:has(.records)') && element.scrollWidth > element.clientWidth + 1))
+  .map((element) => element.outerHTML.slice(0, 100))`
+
 test.each([
-  ['light', 'light', 1000],
-  ['dark', 'dark', 1000],
-  ['phone', 'light', 390],
-] as const)('matches the reference screenshots: %s', async (name, colorScheme, width) => {
-  await q.put('looks/limits', '{"cpu":2,"memory":512,"regions":["weur","enam"]}')
-  for (const other of ['flags/dark', 'flags/new-cart', 'limits.old', 'names'])
-    await q.put(`looks/${other}`, 'on')
-  const page = await open()
-  await page.emulateMedia({ colorScheme })
-  await page.setViewportSize({ width, height: 600 })
-  await page.getByLabel('Filter by prefix').fill('looks/')
-  await page.getByText('5 keys starting with looks/').waitFor()
-  expect(await screenshotDifference(page, `${name}-list`)).toBeLessThan(0.12)
-  await key(page, 'looks/limits').click()
-  await page.getByText('"memory": 512').waitFor()
-  expect(await screenshotDifference(page, `${name}-key`)).toBeLessThan(0.12)
+  ['/ui#/', 'A first key'],
+  ['/ui#/keys/looks/', 'limits'],
+  ['/ui#/key/looks/limits', 'memory'],
+  ['/ui#/changes/looks/', 'A first key'],
+  ['/ui#/cluster', 'Leader changes'],
+  ['/ui#/operations', 'Back up now'],
+  ['/ui#/leases', 'Active leases'],
+  ['/ui#/access', 'No users yet.'],
+  ['/ui#/latency', 'Latency from this browser'],
+  ['/docs', 'Select an endpoint'],
+])('%s passes axe in both themes, and fits on a phone', async (path, text) => {
+  await q.put('looks/limits', '{"cpu":2,"memory":512}', { message: 'A first key' })
+  const page = await open(path)
+  await page.getByText(text).first().waitFor()
+  const background = () => page.evaluate('getComputedStyle(document.body).backgroundColor')
+  const light = await background()
+  expect(await axeViolations(page)).toEqual([])
+  await page.emulateMedia({ colorScheme: 'dark' })
+  await page.setViewportSize({ width: 390, height: 800 })
+  expect(await background()).not.toBe(light)
+  expect(await axeViolations(page)).toEqual([])
+  await expect.poll(() => page.evaluate(OVERFLOWING)).toEqual([])
 })
 
-test('has no accessibility violations that axe detects', async () => {
+test('has an accessible editor, and dialogs that return the focus', async () => {
   await q.put('a', '{}')
-  const page = await open()
-  await key(page, 'a').click()
+  const page = await open('/ui#/key/a')
   await button(page, 'Edit').click()
+  await page.locator('.cm-editor').waitFor()
   expect(await axeViolations(page)).toEqual([])
-  for (const [view, text] of [
-    ['Overview', 'Reachable members'],
-    ['Cluster', 'Leader changes'],
-    ['Operations', 'Back up now'],
-    ['Leases', 'No active leases.'],
-    ['Access', 'No users yet.'],
-    ['Latency', 'Latency from this browser'],
-  ] as const) {
-    await page.getByRole('link', { name: view }).click()
-    await page.getByText(text).first().waitFor()
-    expect(await axeViolations(page)).toEqual([])
-  }
   await page.getByRole('link', { name: 'Access' }).click()
   await button(page, 'Add role').press('Enter')
   await page.getByRole('dialog').waitFor()
@@ -307,7 +309,6 @@ test('logs a user in with a password, and shows only the keys that the user can 
   // A background tab keeps the login alive only while a value is being edited.
   await page.addInitScript(BACKGROUND_TAB)
   await page.reload()
-  await key(page, 'b').click()
   await button(page, 'Edit').waitFor()
   expect(await page.evaluate('messagesOfKeepalive()')).toBe(0)
   await button(page, 'Edit').click()
