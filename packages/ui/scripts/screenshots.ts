@@ -1,0 +1,121 @@
+/**
+ * Starts a cluster with sample data and writes the screenshots in docs/. Given a directory, it also
+ * writes every page there in the light and dark themes and at a phone's width.
+ */
+import { join, resolve } from 'node:path'
+import { type Client, connect } from '@quorate/client'
+import * as rpc from '@quorate/client/rpc'
+import type { Page } from 'playwright-core'
+import { launchBrowser } from '../../../test/harness/browser.ts'
+import { launch, root, temporaryDir, waitForUrl } from '../../../test/harness/processes.ts'
+
+const PASSWORD = 'screenshots'
+const CLUSTER = ['--regions', 'weur,enam,apac', '--replicas', 'oc', '--rtt', 'world:weur']
+const DESKTOP = { width: 1280, height: 800 }
+const VARIANTS = [
+  ['light', 'light', DESKTOP],
+  ['dark', 'dark', DESKTOP],
+  ['phone', 'light', { width: 390, height: 844 }],
+] as const
+
+/** Each page's name, its path, and a text that appears once it has loaded. */
+const PAGES = [
+  ['overview', '/ui#/', 'Raise the limit'],
+  ['keys', '/ui#/keys/', 'new-checkout'],
+  ['changes', '/ui#/changes/', 'Raise the limit'],
+  ['key', '/ui#/key/config/rate-limits', 'burst'],
+  ['leases', '/ui#/leases', 'Granted TTL'],
+  ['latency', '/ui#/latency', 'Latency from this browser'],
+  ['cluster', '/ui#/cluster', 'Leader changes'],
+  ['access', '/ui#/access', 'deploy-bot'],
+  ['operations', '/ui#/operations', 'auth enable'],
+  ['reference', '/docs', 'Get keys'],
+] as const
+const IN_DOCS: readonly string[] = ['overview', 'keys', 'changes']
+
+const limits = (perMinute: number) => JSON.stringify({ perMinute, burst: 50 }, null, 2)
+const WRITES = [
+  ['deploy-bot', 'config/api-origin', 'https://api.example.com', 'Release 2.14.0'],
+  ['deploy-bot', 'config/rate-limits', limits(600), 'Release 2.14.0'],
+  ['maria', 'flags/dark-mode', 'true', 'Launch dark mode'],
+  ['maria', 'flags/new-checkout', 'false', 'Prepare the new checkout'],
+  ['kenji', 'flags/maintenance', 'false', 'Add a maintenance switch'],
+  ['kenji', 'config/banner', 'Free shipping until Sunday', 'Announce the sale'],
+  ['maria', 'flags/new-checkout', 'true', 'Turn on the new checkout for everyone'],
+  ['kenji', 'config/rate-limits', limits(1200), 'Raise the limit for the sale'],
+] as const
+
+async function clientOf(url: string, name: string): Promise<Client> {
+  const anonymous = connect({ url, session: false })
+  const { token } = await anonymous.call(rpc.Authenticate, { name, password: PASSWORD })
+  return connect({ url, session: false, token })
+}
+
+async function seed(url: string): Promise<void> {
+  const admin = connect({ url, session: false })
+  const bytes = (text: string) => new TextEncoder().encode(text)
+  await admin.call(rpc.RoleAdd, { name: 'editor' })
+  for (const folder of ['config', 'flags']) {
+    const range = { key: bytes(`${folder}/`), range_end: bytes(`${folder}0`) }
+    const perm = { permType: 'READWRITE', ...range } as const
+    await admin.call(rpc.RoleGrantPermission, { name: 'editor', perm })
+  }
+  for (const name of ['root', 'maria', 'kenji', 'deploy-bot']) {
+    await admin.call(rpc.UserAdd, { name, password: PASSWORD })
+    await admin.call(rpc.UserGrantRole, { user: name, role: name === 'root' ? 'root' : 'editor' })
+  }
+  await admin.call(rpc.AuthEnable, {})
+  const q = await clientOf(url, 'root')
+  await q.put('services/api/fra-1', '10.0.4.17:8080', { ttl: 900 })
+  await q.put('services/api/iad-1', '10.1.2.40:8080', { ttl: 900 })
+  await q.lock('locks/nightly-report', { ttl: 600 })
+  for (const [user, key, value, message] of WRITES)
+    await (await clientOf(url, user)).put(key, value, { message })
+}
+
+async function capture(page: Page, name: string): Promise<void> {
+  const [, , directory] = process.argv
+  // Lets the requests that follow the first render finish.
+  await page.waitForTimeout(1500)
+  if (IN_DOCS.includes(name)) await page.screenshot({ path: join(root, `docs/ui-${name}.png`) })
+  if (directory === undefined) return
+  for (const [variant, colorScheme, viewport] of VARIANTS) {
+    await page.emulateMedia({ colorScheme })
+    await page.setViewportSize(viewport)
+    const path = resolve(process.env.INIT_CWD ?? '', directory, `${name}-${variant}.png`)
+    await page.screenshot({ path, fullPage: true })
+  }
+  await page.setViewportSize(DESKTOP)
+}
+
+const cleanUps: (() => Promise<void>)[] = []
+const dataDir = temporaryDir((cleanUp) => cleanUps.push(cleanUp))
+const browser = await launchBrowser()
+try {
+  const options = ['--port', '0', '--data-dir', dataDir, ...CLUSTER]
+  const url = await waitForUrl(launch('npm', ['start', '--', ...options]))
+  await seed(url)
+  const page = await browser.newPage({ viewport: DESKTOP })
+  await page.goto(`${url}/ui`)
+  await page.getByLabel('Username').fill('root')
+  await page.getByLabel('Password').fill(PASSWORD)
+  await capture(page, 'login')
+  await page.getByRole('button', { name: 'Log in' }).click()
+  // The cost estimate needs two samples.
+  await page.getByText('Rows written').waitFor()
+  for (const [name, path, text] of PAGES) {
+    await page.goto(url + path)
+    await page.getByText(text).filter({ visible: true }).first().waitFor()
+    if (name === 'reference') await page.getByRole('link', { name: text }).click()
+    if (name === 'latency' && process.argv[2] !== undefined) {
+      await page.getByRole('button', { name: 'Measure' }).click()
+      await page.getByText('Median, with').waitFor({ timeout: 120_000 })
+    }
+    await capture(page, name)
+  }
+} finally {
+  await browser.close()
+  for (const cleanUp of cleanUps) await cleanUp()
+}
+// The lock's client would keep renewing its lease.
+process.exit()
