@@ -58,9 +58,9 @@ function AuthToggle({ session, access: { isEnabled, users } }: PartProps) {
       <div class="task">
         <p>
           <b>
-            Authentication{' '}
+            Authentication is{' '}
             <Badge tone={isEnabled ? 'good' : 'warning'}>
-              {isEnabled ? 'Enabled' : 'Disabled'}
+              {isEnabled ? 'enabled' : 'disabled'}
             </Badge>
           </b>
           <span class="hint">

@@ -2,7 +2,13 @@
 import { statSync } from 'node:fs'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { type Client, connect } from '../../../client/src/index.ts'
-import { Alarm, UserAdd, UserGrantRole } from '../../../client/src/rpc.ts'
+import {
+  Alarm,
+  RoleAdd,
+  RoleGrantPermission,
+  UserAdd,
+  UserGrantRole,
+} from '../../../client/src/rpc.ts'
 import { type Server, startQuorate } from '../../../client/test/integration/servers.ts'
 import {
   axeViolations,
@@ -289,6 +295,11 @@ test('logs a user in with a password, and shows only the keys that the user can 
   await dialog.waitFor({ state: 'detached' })
   await page.getByLabel('Check access to a key').fill('public/b')
   await page.getByRole('row', { name: /^ann reader read / }).waitFor()
+  // The editor opens only for a key that the user may write.
+  const perm = { permType: 'WRITE', key: new TextEncoder().encode('public/b') } as const
+  await q.call(RoleAdd, { name: 'writer' })
+  await q.call(RoleGrantPermission, { name: 'writer', perm })
+  await q.call(UserGrantRole, { user: 'ann', role: 'writer' })
   await button(page, 'Enable authentication').click()
   await button(page, 'Enable').click()
   const urls: string[] = []
