@@ -16,8 +16,10 @@ const UPGRADE: Problem = {
     'Features that need the new data format are off. Once you no longer need to roll back, run "quorate upgrade finalize".',
 }
 
-function disconnected(error: string): Problem {
-  return { tone: 'danger', title: "Cannot read the cluster's status", advice: error }
+const DISCONNECTED: Problem = {
+  tone: 'danger',
+  title: "Cannot read the cluster's status",
+  advice: 'You may be offline, or all members may be down. The dashboard keeps retrying.',
 }
 
 /** Checks for an unfinalized upgrade, and repeats the check only until there is none. */
@@ -40,7 +42,7 @@ function useIsUpgrading(session: Session): boolean {
 export function Banners({ session }: { readonly session: Session }) {
   const { polls, error } = useCluster()
   const problems = [
-    ...(error === null ? findProblems(polls) : [disconnected(error)]),
+    ...(error === null ? findProblems(polls) : [DISCONNECTED]),
     ...(useIsUpgrading(session) ? [UPGRADE] : []),
   ]
   return (
