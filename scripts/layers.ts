@@ -142,8 +142,9 @@ export function importViolation(file: string, target: string): string | undefine
   return undefined
 }
 
-/** Files in src/ that any package may import and bundle. */
+/** Files outside packages/ that any package may import and bundle. */
 const SHARED = [
+  'package.json',
   'src/proto/etcd.proto',
   'src/codes.ts',
   'src/errors.ts',
