@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { bytes } from '../../../test/harness/encoding.ts'
 import { formatKey, previewValue, toRaw } from '../src/keys/raw.ts'
-import { availableFormats, format, parse } from '../src/keys/value.ts'
+import { summarize } from '../src/keys/summary.ts'
+import { availableFormats, format, isEditable, parse } from '../src/keys/value.ts'
 
 const text = (value: Uint8Array) => new TextDecoder().decode(value)
 
@@ -42,6 +43,27 @@ test('a JSON value that is edited as YAML is saved as JSON', () => {
   for (const invalid of ['a: [', '', 'a: 1\na: 2', 'a: !unknown 1'])
     expect(() => parse(invalid, 'yaml', before)).toThrow('Invalid YAML')
   expect(() => parse('id: 12345678901234567890', 'yaml', before)).toThrow('rounded')
+})
+
+test('editing JSON as YAML keeps its layout, or is not offered', () => {
+  const tabs = bytes('{\n\t"a": 1\n}\n')
+  expect(isEditable(tabs, 'yaml')).toBe(true)
+  expect(text(parse('a: 2\n', 'yaml', tabs))).toBe('{\n\t"a": 2\n}\n')
+  expect(() => parse('a: .inf\n', 'yaml', tabs)).toThrow('JSON cannot represent Infinity')
+  for (const lossy of ['{"a":1.10}', '{"b":1,"1":2}', '{"a":1,"a":2}', '{"a":"\\u0041"}'])
+    expect(isEditable(bytes(lossy), 'yaml'), lossy).toBe(false)
+})
+
+test.each([
+  ['true', 'Boolean', 'true'],
+  ['true\n', 'Text', 'true '],
+  ['-1.5', 'Number', '-1.5'],
+  ['{\n  "a": 1\n}', 'JSON', '{ "a": 1 }'],
+  ['{a', 'Text', '{a'],
+  ['a\0', 'Binary', '61 00'],
+  ['x'.repeat(121), 'Text', `${'x'.repeat(120)}…`],
+])('summarizes %j as %s', (value, type, preview) => {
+  expect(summarize({ value: bytes(value), lease: 0n })).toMatchObject({ type, preview })
 })
 
 test('escapes keys so that different keys never look the same', () => {

@@ -2,7 +2,7 @@
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands'
 import { json, jsonParseLinter } from '@codemirror/lang-json'
 import { yaml } from '@codemirror/lang-yaml'
-import { HighlightStyle, syntaxHighlighting } from '@codemirror/language'
+import { HighlightStyle, syntaxHighlighting, syntaxTree } from '@codemirror/language'
 import { linter } from '@codemirror/lint'
 import { EditorState } from '@codemirror/state'
 import { EditorView, highlightSpecialChars, keymap, lineNumbers } from '@codemirror/view'
@@ -19,11 +19,23 @@ const COLORS = HighlightStyle.define([
 ])
 
 const THEME = EditorView.theme({
-  '&': { height: '45vh', border: '1px solid var(--edge)', background: 'var(--surface)' },
-  '&.cm-editor.cm-focused': { outline: '2px solid var(--accent)' },
-  '.cm-scroller': { fontFamily: 'var(--mono)' },
-  '.cm-content': { caretColor: 'var(--text)' },
-  '.cm-gutters': { color: 'var(--faint)', background: 'var(--subtle)', border: 'none' },
+  '&': {
+    maxHeight: '60vh',
+    overflow: 'hidden',
+    border: '1px solid var(--edge)',
+    borderRadius: 'var(--radius)',
+    background: 'var(--surface)',
+  },
+  '&.cm-editor.cm-focused': { outline: '2px solid var(--accent)', outlineOffset: '-1px' },
+  '.cm-scroller': { font: 'var(--text-mono) / 1.6 var(--mono)', overflow: 'auto' },
+  '.cm-content': { minHeight: '180px', padding: '10px 0', caretColor: 'var(--text)' },
+  '.cm-lineNumbers .cm-gutterElement': { padding: '0 8px 0 12px' },
+  '.cm-gutters': {
+    minHeight: '180px',
+    color: 'var(--faint)',
+    background: 'var(--subtle)',
+    border: 'none',
+  },
   '.cm-tooltip': { background: 'var(--surface)', borderColor: 'var(--edge)' },
 })
 
@@ -40,8 +52,18 @@ const yamlLinter = linter(({ state: { doc } }) => {
   )
 })
 
+/** `JSON.parse` does not always report a position. The syntax tree then provides it. */
+const jsonLinter = linter((view) =>
+  jsonParseLinter()(view).map((problem) => {
+    if (problem.from > 0) return problem
+    const node = syntaxTree(view.state).cursor()
+    while (node.next()) if (node.type.isError) return { ...problem, from: node.from, to: node.to }
+    return problem
+  }),
+)
+
 const LANGUAGES = {
-  json: [json(), linter(jsonParseLinter())],
+  json: [json(), jsonLinter],
   yaml: [yaml(), yamlLinter],
   text: [],
   hex: [],
@@ -51,6 +73,7 @@ export interface CodeEditorProps {
   /** The initial text. It is read again only when the format changes. */
   readonly text: string
   readonly as: Format
+  readonly takesFocus: boolean
   readonly onChange: (text: string) => void
 }
 
@@ -83,6 +106,7 @@ export function CodeEditor(props: CodeEditorProps) {
       LANGUAGES[as],
     ]
     const view = new EditorView({ doc: text, extensions, root, parent: root })
+    if (props.takesFocus) view.focus()
     return () => view.destroy()
   }, [as])
   return <div ref={host} />

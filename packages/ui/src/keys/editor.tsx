@@ -1,25 +1,23 @@
 /** The value editor. It saves with compare-and-swap, so it never overwrites a concurrent change. */
 import { type Entry, op } from '@quorate/client'
+import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { Diff } from '../changes/diff.tsx'
 import { trackChange } from '../changes/track-change.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
 import type { Session } from '../session.ts'
-import { availableFormats, FORMATS, type Format, format, parse } from './value.ts'
+import type { Draft } from './drafts.ts'
+import { parse } from './value.ts'
 
 export interface EditorProps {
   readonly session: Session
   readonly keyBytes: Uint8Array
-  /** The entry being edited, or null for a new key. */
-  readonly base: Entry | null
-  /** The initial value. */
-  readonly value: Uint8Array
-  readonly as: Format
-  /** The text of an unsaved draft to resume. */
-  readonly text?: string
-  readonly onWrite?: (text: string) => void
+  readonly draft: Draft
+  readonly onChange: (draft: Draft) => void
   readonly onDone: (isSaved: boolean) => void
+  /** More fields, shown above the value. */
+  readonly children?: ComponentChildren
 }
 
 interface Conflict {
@@ -28,12 +26,11 @@ interface Conflict {
 }
 
 export function Editor(props: EditorProps) {
-  const { session, keyBytes, base, value, as, onWrite, onDone } = props
-  const [text, setText] = useState(() => props.text ?? format(value, as))
+  const { session, keyBytes, draft, onChange, onDone, children } = props
+  const { base, as, text, message } = draft
   const [conflict, setConflict] = useState<Conflict | null>(null)
   const [error, setError] = useState<string | null>(null)
   const [isBusy, setBusy] = useState(false)
-  const [message, setMessage] = useState('')
   const [{ CodeEditor }, setModule] = useState<Partial<typeof import('./code-editor.tsx')>>({})
   useEffect(() => {
     import('./code-editor.tsx').then(setModule, (thrown) => setError(describeError(thrown)))
@@ -42,7 +39,7 @@ export function Editor(props: EditorProps) {
     setBusy(true)
     setError(null)
     try {
-      const mine = parse(text, as, value)
+      const mine = parse(text, as, base?.value ?? new Uint8Array(0))
       const { succeeded, results, revision } = await session.client
         .if(keyBytes, 'mod', '==', expected?.revision ?? 0n)
         .then(op.put(keyBytes, mine, { lease: expected?.lease }))
@@ -60,6 +57,7 @@ export function Editor(props: EditorProps) {
     return (
       <ConflictView
         {...conflict}
+        isNew={base === null}
         isBusy={isBusy}
         error={error}
         onSave={() => save(conflict.theirs)}
@@ -69,27 +67,30 @@ export function Editor(props: EditorProps) {
     )
   return (
     <form
-      class="editor"
+      class="editor stack"
       onSubmit={(event) => {
         event.preventDefault()
         void save(base)
       }}
     >
+      {children}
       {CodeEditor === undefined ? (
-        <p class="hint">Loading…</p>
+        <p class="loading">Loading…</p>
       ) : (
         <CodeEditor
           text={text}
           as={as}
-          onChange={(written) => {
-            setText(written)
-            onWrite?.(written)
-          }}
+          takesFocus={base !== null}
+          onChange={(written) => onChange({ ...draft, text: written })}
         />
       )}
       <label>
         Change message (optional)
-        <input value={message} onInput={(event) => setMessage(event.currentTarget.value)} />
+        <input
+          value={message}
+          placeholder="Why are you making this change?"
+          onInput={(event) => onChange({ ...draft, message: event.currentTarget.value })}
+        />
       </label>
       {error !== null && <Failure>{error}</Failure>}
       <div class="actions">
@@ -105,6 +106,7 @@ export function Editor(props: EditorProps) {
 }
 
 interface ConflictProps extends Conflict {
+  readonly isNew: boolean
   readonly isBusy: boolean
   readonly error: string | null
   readonly onSave: () => void
@@ -113,14 +115,16 @@ interface ConflictProps extends Conflict {
 }
 
 function ConflictView(props: ConflictProps) {
-  const { theirs, mine, isBusy, error, onSave, onDiscard, onBack } = props
+  const { theirs, mine, isNew, isBusy, error, onSave, onDiscard, onBack } = props
   return (
-    <div class="conflict" role="alert">
-      <h2>Not saved: the key changed while you were editing</h2>
+    <div class="conflict stack">
+      <Failure>
+        Not saved: {isNew ? 'this key already exists' : 'the key changed while you were editing'}.
+      </Failure>
       <p>
         {theirs === null
           ? 'Another client deleted it.'
-          : `Another client updated it at revision ${theirs.revision}. Saving your value would make these changes:`}
+          : `It was last written at revision ${theirs.revision}. Saving your value would make these changes:`}
       </p>
       {theirs !== null && <Diff from={theirs.value} to={mine} />}
       {error !== null && <Failure>{error}</Failure>}
@@ -137,9 +141,4 @@ function ConflictView(props: ConflictProps) {
       </div>
     </div>
   )
-}
-
-/** Returns the formats in which a value can be edited. An empty value allows all of them. */
-export function editableFormats(value: Uint8Array): readonly Format[] {
-  return value.length === 0 ? FORMATS : availableFormats(value)
 }

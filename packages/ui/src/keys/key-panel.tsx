@@ -1,35 +1,49 @@
 /** The panel for a single key: its value, metadata and actions. */
 import { type Entry, op } from '@quorate/client'
-import { useEffect, useState } from 'preact/hooks'
+import { History, KeyRound, Pencil, Trash2 } from 'lucide'
+import { useEffect, useMemo, useState } from 'preact/hooks'
 import { Timeline } from '../changes/timeline.tsx'
 import { trackChange } from '../changes/track-change.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { Facts } from '../parts/facts.tsx'
+import { Icon } from '../parts/icon.tsx'
+import { Card, EmptyState } from '../parts/layout.tsx'
 import { Menu } from '../parts/menu.tsx'
 import { Preformatted } from '../parts/preformatted.tsx'
 import { type LoadFailure, useRetry } from '../parts/retry.ts'
+import { hrefOf } from '../router.ts'
 import type { Session } from '../session.ts'
-import { Editor, editableFormats } from './editor.tsx'
+import { useDraft } from './drafts.ts'
+import { Editor } from './editor.tsx'
+import { FormatChoice } from './format-choice.tsx'
+import { Heading } from './heading.tsx'
 import { keyHref } from './location.ts'
 import { Message } from './message.tsx'
 import { formatBytes, formatKey, type Raw, toBytes, toRaw } from './raw.ts'
-import { mayWrite } from './read.ts'
-import { availableFormats, type Format, format, isEditable } from './value.ts'
+import { mayWrite, QUORUM_WAIT_MS } from './read.ts'
+import { availableFormats, FORMATS, type Format, format, isEditable } from './value.ts'
 
 /** Returns a key's entry and keeps it up to date. The entry is undefined while loading. */
 function useEntry(session: Session, raw: Raw) {
   const [entry, setEntry] = useState<Entry | null | undefined>(undefined)
+  /** One member's copy, for when no quorum responds. */
+  const [local, setLocal] = useState<Entry | null | undefined>(undefined)
   const [failed, setFailed] = useState<LoadFailure | null>(null)
   const retries = useRetry(failed)
   useEffect(() => {
     const key = toBytes(raw)
     const watcher = session.client.watch(key)
     let isStopped = false
+    // `follow` reports the error if the cluster is unreachable.
+    const readLocal = () =>
+      session.client.get(key, { consistency: 'serializable' }).then(setLocal, () => {})
+    const timer = setTimeout(readLocal, QUORUM_WAIT_MS)
     const follow = async () => {
       await watcher.started
       let newest = await session.client.get(key)
       const seen = session.client.revision
+      clearTimeout(timer)
       if (isStopped) return
       setFailed(null)
       setEntry(newest)
@@ -43,10 +57,12 @@ function useEntry(session: Session, raw: Raw) {
     follow().catch((thrown) => isStopped || setFailed({ message: describeError(thrown) }))
     return () => {
       isStopped = true
+      clearTimeout(timer)
       watcher.close()
     }
   }, [session, raw, retries])
-  return { entry, error: failed?.message ?? null }
+  const isStale = entry === undefined && local !== undefined
+  return { entry: isStale ? local : entry, isStale, error: failed?.message ?? null }
 }
 
 export interface KeyPanelProps {
@@ -54,54 +70,62 @@ export interface KeyPanelProps {
   readonly raw: Raw
 }
 
-/** An unsaved edit. */
-interface Draft {
-  /** The entry when editing started. */
-  readonly base: Entry
-  readonly value: Uint8Array
-  readonly as: Format
-  /** The edited text, or undefined if the user has not typed yet. */
-  text?: string
-}
-
-/** Drafts outlive the panel, so that switching keys or tabs does not discard them. */
-const drafts = new WeakMap<Session, Map<Raw, Draft>>()
-
-const confirmUnload = (event: Event) => event.preventDefault()
-
-function useDraft(session: Session, raw: Raw) {
-  const sessionDrafts = drafts.get(session) ?? new Map<Raw, Draft>()
-  drafts.set(session, sessionDrafts)
-  const [draft, setDraft] = useState(sessionDrafts.get(raw) ?? null)
-  const onDraft = (next: Draft | null) => {
-    if (next === null) sessionDrafts.delete(raw)
-    else sessionDrafts.set(raw, next)
-    if (sessionDrafts.size > 0) addEventListener('beforeunload', confirmUnload)
-    else removeEventListener('beforeunload', confirmUnload)
-    setDraft(next)
-  }
-  return { draft, onDraft }
-}
-
 export function KeyPanel({ session, raw }: KeyPanelProps) {
-  const { entry, error } = useEntry(session, raw)
-  const { draft, onDraft } = useDraft(session, raw)
-  // Keep the editor open even if the key is deleted. Saving reports the conflict.
-  const shown = entry ?? draft?.base
+  const { entry, isStale, error } = useEntry(session, raw)
+  // This holds the entry from when the dialog opened, so that only that version is deleted.
+  const [toDelete, setToDelete] = useState<Entry | null>(null)
   return (
     <>
+      <Heading raw={raw} kind="key">
+        {entry && mayWrite(session, raw) && (
+          <Menu
+            label="Key actions"
+            items={[
+              {
+                title: 'Delete',
+                icon: Trash2,
+                isDangerous: true,
+                onSelect: () => setToDelete(entry),
+              },
+            ]}
+          />
+        )}
+      </Heading>
       {error !== null && <Failure>{error}</Failure>}
-      {shown !== undefined ? (
-        <EntryView session={session} raw={raw} entry={shown} draft={draft} onDraft={onDraft} />
-      ) : entry === null ? (
-        <p class="empty">This key does not exist.</p>
-      ) : (
-        error === null && <p class="hint">Loading…</p>
+      {isStale && (
+        <p class="note stale">This value may be out of date. It updates when a quorum responds.</p>
       )}
+      {entry !== undefined && <CurrentValue session={session} raw={raw} entry={entry} />}
+      {entry === undefined && error === null && <p class="loading">Loading…</p>}
       <h2>History</h2>
       <Timeline session={session} keys={{ key: raw }} />
+      {toDelete && (
+        <DeleteKey session={session} entry={toDelete} onClose={() => setToDelete(null)} />
+      )}
     </>
   )
+}
+
+function CurrentValue({ session, raw, entry }: KeyPanelProps & { readonly entry: Entry | null }) {
+  const [draft, setDraft] = useDraft(session, 'key', raw)
+  // Keep the editor open even if the key is deleted. Saving reports the conflict.
+  if (draft !== null)
+    return (
+      <Card title="Edit value">
+        {entry && <EntryFacts entry={entry} />}
+        <Editor
+          session={session}
+          keyBytes={toBytes(raw)}
+          draft={draft}
+          onChange={setDraft}
+          onDone={() => setDraft(null)}
+        />
+      </Card>
+    )
+  if (entry === null) return <NoKey title="This key does not exist." />
+  const edit = (as: Format) =>
+    setDraft({ base: entry, as, text: format(entry.value, as), message: '' })
+  return <ValueCard raw={raw} entry={entry} onEdit={mayWrite(session, raw) ? edit : null} />
 }
 
 /** Shows the value that a key had at a revision. */
@@ -119,129 +143,82 @@ export function PastValue({
   }, [session])
   return (
     <>
-      <p>
-        As of revision {String(revision)}. <a href={keyHref(raw)}>Show the current value</a>
+      <Heading raw={raw} kind="key" />
+      <p class="note">
+        <Icon of={History} /> You are viewing this key as of{' '}
+        <a href={hrefOf({ page: 'revision', revision })}>revision {String(revision)}</a>.{' '}
+        <a href={keyHref(raw)}>Show the current value</a>
       </p>
       {error !== null && <Failure>{error}</Failure>}
-      {entry === null && <p class="empty">This key did not exist at that revision.</p>}
-      {entry && <Value value={entry.value} as={availableFormats(entry.value)[0] ?? 'hex'} />}
+      {entry === undefined && error === null && <p class="loading">Loading…</p>}
+      {entry === null && <NoKey title="This key did not exist at that revision." />}
+      {entry && <ValueCard raw={raw} entry={entry} onEdit={null} />}
     </>
   )
 }
 
-interface EntryViewProps extends KeyPanelProps {
+function NoKey({ title }: { readonly title: string }) {
+  return (
+    <Card isFlush>
+      <EmptyState icon={KeyRound} title={title} />
+    </Card>
+  )
+}
+
+interface ValueCardProps {
+  readonly raw: Raw
   readonly entry: Entry
-  readonly draft: Draft | null
-  readonly onDraft: (draft: Draft | null) => void
+  /** Null if the value is read-only. */
+  readonly onEdit: ((as: Format) => void) | null
 }
 
-function EntryView({ session, raw, entry, draft, onDraft }: EntryViewProps) {
-  const formats = availableFormats(entry.value)
+function ValueCard({ raw, entry, onEdit }: ValueCardProps) {
+  const { value } = entry
+  const formats = useMemo(() => (value.length === 0 ? FORMATS : availableFormats(value)), [value])
+  const options = [...formats, 'protobuf'] as const
   const [chosen, setChosen] = useState<Format | 'protobuf' | null>(null)
-  const [isDeleting, setDeleting] = useState(false)
-  const isMessage = chosen === 'protobuf'
-  const as = formats.find((candidate) => candidate === chosen) ?? formats[0] ?? 'hex'
-  const edit = (value: Uint8Array) => {
-    const editable = editableFormats(value)
-    onDraft({ base: entry, value, as: editable.includes(as) ? as : (editable[0] ?? 'hex') })
-  }
+  const as = options.find((option) => option === chosen) ?? formats[0] ?? 'hex'
+  const editAs = as !== 'protobuf' && isEditable(value, as) ? as : null
+  const edit = onEdit && (
+    <button
+      type="button"
+      class="primary"
+      disabled={editAs === null}
+      title={editAs === null ? 'This value cannot be edited in this format.' : undefined}
+      onClick={() => editAs && onEdit(editAs)}
+    >
+      <Icon of={Pencil} />
+      Edit
+    </button>
+  )
   return (
-    <>
-      <Facts
-        facts={[
-          ['Size', formatBytes(entry.value.length)],
-          ['Version', entry.version],
-          ['Mod revision', entry.revision],
-          ['Create revision', entry.createRevision],
-          ['Lease', entry.lease === 0n ? 'none' : entry.lease.toString(16)],
-        ]}
-      />
-      <div class="bar tabs">
-        {draft === null && (
-          <>
-            <SegmentedControl
-              options={[...formats, 'protobuf']}
-              chosen={isMessage ? chosen : as}
-              label="Value format"
-              onChoose={setChosen}
-            />
-            <span class="space" />
-            <button
-              type="button"
-              disabled={isMessage || !mayWrite(session, raw) || !isEditable(entry.value, as)}
-              onClick={() => edit(entry.value)}
-            >
-              Edit
-            </button>
-            {mayWrite(session, raw) && (
-              <Menu
-                label="Key actions"
-                items={[{ title: 'Delete', isDangerous: true, onSelect: () => setDeleting(true) }]}
-              />
-            )}
-          </>
-        )}
+    <Card title="Value" actions={edit}>
+      <div>
+        <FormatChoice options={options} chosen={as} onChoose={setChosen} />
       </div>
-      {draft === null &&
-        (isMessage ? (
-          <Message raw={raw} value={entry.value} />
-        ) : (
-          <Value value={entry.value} as={as} />
-        ))}
-      {draft !== null && (
-        <div>
-          <Editor
-            key={draft.value}
-            session={session}
-            keyBytes={entry.keyBytes}
-            {...draft}
-            onWrite={(text) => {
-              draft.text = text
-            }}
-            onDone={() => onDraft(null)}
-          />
-        </div>
+      {as === 'protobuf' ? (
+        <Message raw={raw} value={value} />
+      ) : value.length === 0 ? (
+        <p class="empty">The value is empty.</p>
+      ) : (
+        <Preformatted>{format(value, as)}</Preformatted>
       )}
-      {isDeleting && (
-        <DeleteKey session={session} entry={entry} onClose={() => setDeleting(false)} />
-      )}
-    </>
+      <EntryFacts entry={entry} />
+    </Card>
   )
 }
 
-function Value({ value, as }: { readonly value: Uint8Array; readonly as: Format }) {
-  if (value.length === 0) return <p class="empty">The value is empty.</p>
-  return <Preformatted>{format(value, as)}</Preformatted>
-}
-
-export interface SegmentedControlProps<T extends string> {
-  readonly label: string
-  readonly options: readonly T[]
-  readonly chosen: T
-  readonly onChoose: (option: T) => void
-}
-
-export function SegmentedControl<T extends string>({
-  label,
-  options,
-  chosen,
-  onChoose,
-}: SegmentedControlProps<T>) {
+function EntryFacts({ entry }: { readonly entry: Entry }) {
   return (
-    <fieldset class="choice" aria-label={label}>
-      {options.map((option) => (
-        <button
-          key={option}
-          type="button"
-          aria-pressed={option === chosen}
-          onClick={() => onChoose(option)}
-        >
-          {/^(?:json|yaml)$/.test(option)
-            ? option.toUpperCase()
-            : option[0]?.toUpperCase() + option.slice(1)}
-        </button>
-      ))}
-    </fieldset>
+    <Facts
+      facts={[
+        ['Size', formatBytes(entry.value.length)],
+        ['Version', entry.version],
+        ['Mod revision', entry.revision],
+        ['Create revision', entry.createRevision],
+        ['Lease', entry.lease === 0n ? 'None' : entry.lease.toString(16)],
+      ]}
+    />
   )
 }
 
@@ -252,8 +229,7 @@ interface DeleteKeyProps {
 }
 
 function DeleteKey({ session, entry, onClose }: DeleteKeyProps) {
-  // Capture the revision when the dialog opens, so that only the version the user saw is deleted.
-  const [{ keyBytes, revision }] = useState(entry)
+  const { keyBytes, revision } = entry
   const remove = async () => {
     const result = await session.client
       .if(keyBytes, 'mod', '==', revision)

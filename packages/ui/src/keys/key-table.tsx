@@ -1,110 +1,154 @@
-/** The rows of the key table. */
+/** The rows of the key table. On a phone, each row's cells are stacked. */
 import { op } from '@quorate/client'
-import { useState } from 'preact/hooks'
+import { Folder, KeyRound, Timer } from 'lucide'
+import { useRef, useState } from 'preact/hooks'
 import { trackChange } from '../changes/track-change.tsx'
 import { describeError } from '../parts/describe-error.ts'
+import { Icon } from '../parts/icon.tsx'
+import { Badge } from '../parts/layout.tsx'
 import { RelativeTime } from '../parts/relative-time.tsx'
-import { type Column, Table } from '../parts/table.tsx'
+import { showToast } from '../parts/toast.tsx'
 import type { Session } from '../session.ts'
-import { type KeyRow, PREVIEW_BYTES, type Row } from './listing.ts'
+import type { KeyRow, Listing, Row } from './listing.ts'
 import { folderHref, keyHref } from './location.ts'
-import { formatBytes, formatKey, formatKeyCount, type Raw, toBytes } from './raw.ts'
+import { formatBytes, formatKeyCount, rawOf, shortName, toBytes } from './raw.ts'
 import { mayWrite } from './read.ts'
-
-const MAX_NAME_CHARS = 200
-
-export function shortName(raw: Raw): string {
-  const name = formatKey(raw) || '(empty name)'
-  return name.length > MAX_NAME_CHARS ? `${name.slice(0, MAX_NAME_CHARS)}…` : name
-}
+import type { Summary } from './summary.ts'
 
 export interface KeyTableProps {
   readonly session: Session
-  readonly prefix: Raw
-  readonly rows: readonly Row[]
-  readonly empty: string
-  readonly onError: (message: string | null) => void
+  readonly listing: Listing
 }
 
-export function KeyTable({ session, prefix, rows, empty, onError }: KeyTableProps) {
-  const ofKey = (cell: Column<KeyRow>['cell']) => (row: Row) =>
-    row.kind === 'key' ? cell(row) : null
-  const columns: Column<Row>[] = [
-    { title: 'Key', className: 'mono', cell: (row) => <Name row={row} prefix={prefix} /> },
-    {
-      title: 'Value',
-      cell: (row) =>
-        row.kind === 'folder' ? (
-          <span class="hint">{formatKeyCount(row.count)}</span>
-        ) : (
-          <Preview session={session} row={row} onError={onError} />
-        ),
-    },
-    {
-      title: 'Last change',
-      cell: ofKey(({ raw, revision, origin }) => (
-        <a class="hint" href={keyHref(raw, revision)}>
-          {origin?.time ? <RelativeTime time={origin.time} /> : `revision ${revision}`}
-        </a>
-      )),
-    },
-    { title: 'Author', cell: ofKey(({ origin }) => origin?.user) },
-    {
-      title: 'Lease',
-      className: 'mono',
-      cell: ofKey(({ summary }) => (summary?.lease ? summary.lease.toString(16) : null)),
-    },
-  ]
-  return <Table columns={columns} items={rows} keyOf={({ raw }) => raw} empty={empty} />
-}
+/** The table shows the size of values that are larger than this. */
+const SMALL_VALUE_BYTES = 1024
 
-function Name({ row: { kind, raw }, prefix }: { readonly row: Row; readonly prefix: Raw }) {
-  const name = raw.slice(prefix.length)
-  if (kind === 'folder') return <a href={folderHref(raw)}>{shortName(name)}</a>
-  const end = name.lastIndexOf('/') + 1
-  const folder = name.slice(0, end)
+export function KeyTable({ session, listing }: KeyTableProps) {
+  const keys = listing.rows.filter((row) => row.kind === 'key')
+  const hasAuthors = session.user !== null || keys.some(({ origin }) => origin?.user)
+  const hasLeases = keys.some(({ summary }) => summary?.lease)
+  const keyCells = (row: KeyRow) => {
+    const { raw, revision, summary, origin } = row
+    return (
+      <>
+        <td class="key-value">
+          <Preview session={session} listing={listing} row={row} />
+        </td>
+        <td>
+          {summary && <Badge>{summary.type}</Badge>}
+          {summary && summary.size > SMALL_VALUE_BYTES && ` ${formatBytes(summary.size)}`}
+        </td>
+        <td>
+          <a href={keyHref(raw, revision)} title={origin?.message || undefined}>
+            {origin?.time ? <RelativeTime time={origin.time} /> : `revision ${revision}`}
+          </a>
+        </td>
+        {hasAuthors && (
+          <td class="optional">{origin?.user ? shortName(rawOf(origin.user)) : ''}</td>
+        )}
+        {hasLeases && (
+          <td class="optional">
+            {summary?.lease ? (
+              <a class="mono" href="#/leases" title={`Lease ${summary.lease.toString(16)}`}>
+                <Icon of={Timer} /> {summary.lease.toString(16).replace(/^.+(.{5})$/, '…$1')}
+              </a>
+            ) : null}
+          </td>
+        )}
+      </>
+    )
+  }
   return (
-    <>
-      {end > 0 && <a href={folderHref(prefix + folder)}>{shortName(folder)}</a>}
-      <a class="key-name" href={keyHref(raw)}>
-        {shortName(name.slice(end))}
-      </a>
-    </>
+    <table class="key-table">
+      <thead>
+        <tr>
+          <th>Key</th>
+          <th>Value</th>
+          <th class="key-type">Type</th>
+          <th class="key-time">Last change</th>
+          {hasAuthors && <th class="key-author">Author</th>}
+          {hasLeases && <th class="key-lease">Lease</th>}
+        </tr>
+      </thead>
+      <tbody>
+        {listing.rows.map((row) => (
+          <tr key={row.raw} class={`${row.kind}-row`}>
+            <th scope="row">
+              <Name row={row} listing={listing} />
+            </th>
+            {row.kind === 'key' ? (
+              keyCells(row)
+            ) : (
+              <td colSpan={3 + Number(hasAuthors) + Number(hasLeases)}>
+                {formatKeyCount(row.count)}
+              </td>
+            )}
+          </tr>
+        ))}
+      </tbody>
+    </table>
   )
 }
 
-interface PreviewProps extends Pick<KeyTableProps, 'session' | 'onError'> {
+function Name({ row: { kind, raw }, listing }: { readonly row: Row; readonly listing: Listing }) {
+  const { prefix, query } = listing.options
+  const path = raw.slice(prefix.length)
+  const end = kind === 'folder' ? 0 : path.lastIndexOf('/') + 1
+  const folder = end === 0 ? '' : shortName(path.slice(0, end))
+  const name = shortName(path.slice(end))
+  // A match may span both links.
+  const at = query === '' ? -1 : (folder + name).toLowerCase().indexOf(query.toLowerCase())
+  const mark = (text: string, offset: number) => {
+    const [from, to] = [Math.max(0, at - offset), Math.max(0, at + query.length - offset)]
+    if (at < 0 || to === 0 || from >= text.length) return text
+    return [text.slice(0, from), <mark key="match">{text.slice(from, to)}</mark>, text.slice(to)]
+  }
+  return (
+    <div class="key-path mono" title={folder + name}>
+      <Icon of={kind === 'folder' ? Folder : KeyRound} />
+      {end > 0 && <a href={folderHref(prefix + path.slice(0, end))}>{mark(folder, 0)}</a>}
+      <a href={kind === 'folder' ? folderHref(raw) : keyHref(raw)}>{mark(name, folder.length)}</a>
+    </div>
+  )
+}
+
+interface PreviewProps extends KeyTableProps {
   readonly row: KeyRow
 }
 
-function Preview({ session, row: { raw, revision, summary }, onError }: PreviewProps) {
-  const [isBusy, setBusy] = useState(false)
-  if (summary === undefined) return <span class="hint">…</span>
-  const { preview, size, lease } = summary
-  if (size === 0) return <span class="hint">empty</span>
-  if (preview !== 'true' && preview !== 'false')
-    return (
-      <span class="mono">
-        {size > PREVIEW_BYTES && <span class="hint">{formatBytes(size)} </span>}
-        {preview}
-      </span>
-    )
-  const isOn = preview === 'true'
+function Preview(props: PreviewProps) {
+  const { summary } = props.row
+  if (summary === undefined) return <i>{props.listing.arePreviewsPaused ? 'not loaded' : '…'}</i>
+  if (summary.size === 0) return <i>empty</i>
+  if (summary.type === 'Boolean') return <Switch {...props} summary={summary} />
+  return <span class="mono">{summary.preview}</span>
+}
+
+function Switch({ session, listing, row, summary }: PreviewProps & { readonly summary: Summary }) {
+  const isBusy = useRef(false)
+  // The response to a toggle can arrive before the watch reports it.
+  const [written, setWritten] = useState({ revision: 0n, isOn: false })
+  const watched = { revision: row.revision, isOn: summary.preview === 'true' }
+  const { revision, isOn } = written.revision > row.revision ? written : watched
+  const name = shortName(row.raw)
+  const fail = (message: string) => showToast(message, { tone: 'danger', durationMs: null })
   const toggle = async () => {
-    if (isBusy) return
-    setBusy(true)
-    onError(null)
+    if (isBusy.current) return
+    isBusy.current = true
     try {
+      const key = toBytes(row.raw)
       const result = await session.client
-        .if(toBytes(raw), 'mod', '==', revision)
-        .then(op.put(toBytes(raw), String(!isOn), { lease }))
+        .if(key, 'mod', '==', revision)
+        .then(op.put(key, String(!isOn), { lease: summary.lease }))
         .commit()
-      if (result.succeeded) trackChange(session, result.revision, `Set to ${!isOn}`)
-      else onError(`Not saved: ${shortName(raw)} has changed. Review it and try again.`)
+      if (result.succeeded) {
+        setWritten({ revision: result.revision, isOn: !isOn })
+        trackChange(session, result.revision, `Set to ${!isOn}`)
+      } else fail(`Not saved: another client changed ${name}. Review it and try again.`)
     } catch (thrown) {
-      onError(describeError(thrown))
+      fail(describeError(thrown))
     }
-    setBusy(false)
+    isBusy.current = false
   }
   return (
     <button
@@ -112,11 +156,11 @@ function Preview({ session, row: { raw, revision, summary }, onError }: PreviewP
       class="key-switch mono"
       role="switch"
       aria-checked={isOn}
-      aria-label={shortName(raw)}
-      disabled={!mayWrite(session, raw)}
+      aria-label={name}
+      disabled={listing.isStale || !mayWrite(session, row.raw)}
       onClick={toggle}
     >
-      {preview}
+      {String(isOn)}
     </button>
   )
 }

@@ -1,43 +1,62 @@
 /** The form for a new key. */
-import { useState } from 'preact/hooks'
+import { Card } from '../parts/layout.tsx'
+import { navigate } from '../router.ts'
 import type { Session } from '../session.ts'
+import { type Draft, useDraft } from './drafts.ts'
 import { Editor } from './editor.tsx'
-import { SegmentedControl } from './key-panel.tsx'
-import { shortName } from './key-table.tsx'
-import { type Raw, rawOf, toBytes } from './raw.ts'
-import { FORMATS, type Format } from './value.ts'
+import { FormatChoice } from './format-choice.tsx'
+import { Heading } from './heading.tsx'
+import { type Raw, rawOf, shortName, toBytes } from './raw.ts'
+import { FORMATS } from './value.ts'
 
 export interface NewKeyProps {
   readonly session: Session
   readonly prefix: Raw
-  readonly onDone: (raw: string | null) => void
 }
 
-export function NewKey({ session, prefix, onDone }: NewKeyProps) {
-  const [name, setName] = useState('')
-  const [as, setAs] = useState<Format>('text')
-  const raw = prefix + rawOf(name)
+const BLANK: Draft = { base: null, as: 'text', text: '', message: '' }
+
+export function NewKey({ session, prefix }: NewKeyProps) {
+  const [stored, setDraft] = useDraft(session, 'folder', prefix)
+  const draft = stored ?? BLANK
+  const { name = '', as } = draft
+  const key = prefix + rawOf(name)
+  const { hash } = location
+  const onDone = (isSaved: boolean) => {
+    setDraft(null)
+    // The user may have left the form while the key was being saved.
+    if (location.hash === hash)
+      navigate(isSaved ? { page: 'key', key } : { page: 'keys', prefix }, { replace: true })
+  }
   return (
     <>
-      <label>
-        {prefix === '' ? 'Key' : `Key, after ${shortName(prefix)}`}
-        <input
-          class="mono"
-          value={name}
-          spellcheck={false}
-          placeholder="app/config/timeout"
-          onInput={(event) => setName(event.currentTarget.value)}
-        />
-      </label>
-      <SegmentedControl options={FORMATS} chosen={as} label="Value format" onChoose={setAs} />
-      <Editor
-        session={session}
-        keyBytes={toBytes(raw)}
-        base={null}
-        value={new Uint8Array(0)}
-        as={as}
-        onDone={(isSaved) => onDone(isSaved ? raw : null)}
-      />
+      <Heading raw={prefix} kind="folder" title="New key" />
+      <Card>
+        <Editor {...{ session, draft, onDone }} keyBytes={toBytes(key)} onChange={setDraft}>
+          <label>
+            Key
+            <span class="prefixed mono">
+              {prefix !== '' && <span>{shortName(prefix)}</span>}
+              <input
+                required
+                value={name}
+                spellcheck={false}
+                autocapitalize="off"
+                placeholder={prefix === '' ? 'flags/dark-mode' : 'name'}
+                onInput={(event) => setDraft({ ...draft, name: event.currentTarget.value })}
+              />
+            </span>
+          </label>
+          <div class="bar">
+            <span class="space">Value</span>
+            <FormatChoice
+              options={FORMATS}
+              chosen={as}
+              onChoose={(chosen) => setDraft({ ...draft, as: chosen })}
+            />
+          </div>
+        </Editor>
+      </Card>
     </>
   )
 }

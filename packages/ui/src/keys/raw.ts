@@ -41,6 +41,24 @@ export function formatKey(raw: Raw): string {
   return escapeInvisible(raw, INVISIBLE_IN_KEY)
 }
 
+const MAX_NAME_CHARS = 200
+
+/** Formats a key or a part of one, and truncates it if it is very long. */
+export function shortName(raw: Raw): string {
+  const name = formatKey(raw) || '(empty name)'
+  return name.length > MAX_NAME_CHARS ? `${name.slice(0, MAX_NAME_CHARS)}…` : name
+}
+
+/** Returns a value as text, or null if it is binary. */
+export function decodeText(value: Uint8Array): string | null {
+  try {
+    const text = decoder.decode(value)
+    return text.includes('\0') ? null : text
+  } catch {
+    return null
+  }
+}
+
 function escapeInvisible(raw: Raw, invisible: RegExp): string {
   try {
     return decoder

@@ -1,7 +1,10 @@
 /** Reads and watches keys, limited to the ranges that the user may read. */
-import type { Change, Entry, WatchOptions } from '@quorate/client'
+import type { Change, Entry, ReadOptions, WatchOptions } from '@quorate/client'
 import type { Session, Span } from '../session.ts'
 import { type Raw, toBytes, toRaw } from './raw.ts'
+
+/** If a linearizable read takes longer than this, pages show one member's data in the meantime. */
+export const QUORUM_WAIT_MS = 2000
 
 export interface Page {
   /** The entries have no values or leases. */
@@ -34,9 +37,10 @@ export async function readKeys(
   range: Span,
   limit: number,
   revision: bigint,
+  read: ReadOptions,
 ): Promise<Page> {
   for (const span of readableSpans(session, range)) {
-    const options = { limit, keysOnly: true, revision } as const
+    const options = { ...read, limit, keysOnly: true, revision } as const
     const entries = await session.client.getAll(toClientRange(span), options)
     const last = entries.at(-1)
     if (last === undefined) continue
@@ -52,11 +56,12 @@ export async function countKeys(
   session: Session,
   range: Span,
   at = 0n,
+  read: ReadOptions = {},
 ): Promise<{ readonly count: number; readonly revision: bigint }> {
   let count = 0
   let revision = at
   for (const span of readableSpans(session, range)) {
-    const options = { limit: 1, keysOnly: true, revision }
+    const options = { ...read, limit: 1, keysOnly: true, revision }
     const entries = await session.client.getAll(toClientRange(span), options)
     count += entries.count
     revision ||= entries.revision

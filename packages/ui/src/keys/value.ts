@@ -1,22 +1,12 @@
 /** Formats values for display and parses edited values. */
 import { parseDocument, stringify } from 'yaml'
-import { hex } from './raw.ts'
+import { decodeText, hex } from './raw.ts'
 
 export const FORMATS = ['text', 'json', 'yaml', 'hex'] as const
 export type Format = (typeof FORMATS)[number]
 
 /** The maximum number of bytes shown as hex. */
 const MAX_HEX_BYTES = 16_384
-const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
-
-function decodeText(value: Uint8Array): string | null {
-  try {
-    const text = decoder.decode(value)
-    return text.includes('\0') ? null : text
-  } catch {
-    return null
-  }
-}
 
 /** Matches numbers that JavaScript might round. */
 const LONG_NUMBER = /\d{16}/
@@ -95,9 +85,22 @@ function toHex(value: Uint8Array): string {
   return lines.join('\n')
 }
 
-/** Reports whether a value can be edited. A truncated hex view cannot. */
+/**
+ * Reports whether a value can be edited without side effects. A truncated hex view cannot, and
+ * neither can JSON that a conversion from YAML would not reproduce.
+ */
 export function isEditable(value: Uint8Array, as: Format): boolean {
-  return as !== 'hex' || value.length <= MAX_HEX_BYTES
+  if (as === 'hex') return value.length <= MAX_HEX_BYTES
+  const text = decodeText(value) ?? ''
+  return (
+    as !== 'yaml' || prettyJson(text) === null || stringifyLike(JSON.parse(text), text) === text
+  )
+}
+
+/** Returns JSON with the indentation and the trailing whitespace of `model`. */
+function stringifyLike(structure: unknown, model: string): string {
+  const indent = /^.\n([ \t]+)/.exec(model)?.[1]
+  return JSON.stringify(structure, null, indent) + model.slice(model.trimEnd().length)
 }
 
 /**
@@ -106,7 +109,7 @@ export function isEditable(value: Uint8Array, as: Format): boolean {
  */
 export function parse(edited: string, as: Format, before: Uint8Array): Uint8Array {
   // Keep the exact bytes if the text is unchanged.
-  if (edited === format(before, as) && isEditable(before, as)) return before
+  if (before.length > 0 && edited === format(before, as)) return before
   if (as === 'hex') {
     const digits = edited.replace(/\s+/g, '')
     if (!/^(?:[\da-f]{2})*$/i.test(digits))
@@ -140,7 +143,10 @@ function fromYaml(edited: string, before: Uint8Array): Uint8Array {
     throw new Error(
       'A number is too long and would be rounded. Edit the value as JSON or text instead.',
     )
-  const compact = JSON.stringify(structure)
-  const text = isCompact(before) ? compact : JSON.stringify(structure, null, 2)
-  return new TextEncoder().encode(text)
+  JSON.stringify(structure, (_, value: unknown) => {
+    if (typeof value === 'number' && !Number.isFinite(value))
+      throw new Error(`JSON cannot represent ${value}. Put the value in quotes.`)
+    return value
+  })
+  return new TextEncoder().encode(stringifyLike(structure, old))
 }

@@ -6,7 +6,7 @@ import type { Page, WebSocketRoute } from 'playwright-core'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
 import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
 import { type Client, connect, op } from '../../../client/src/index.ts'
-import { LeaseGrant } from '../../../client/src/rpc.ts'
+import { Compact, LeaseGrant } from '../../../client/src/rpc.ts'
 import {
   axeViolations,
   button,
@@ -171,7 +171,7 @@ test('exports and imports keys', async () => {
 })
 
 /** Opens a page whose calls the test can hold back before they reach the server. */
-async function openWithGate() {
+async function openWithGate(route = 'keys/') {
   const held: (() => void)[] = []
   const gate = {
     isHolding: false,
@@ -187,7 +187,7 @@ async function openWithGate() {
         else server.send(message)
       })
     })
-  return { page: await open('keys/', { prepare }), gate }
+  return { page: await open(route, { prepare }), gate }
 }
 
 const UNREACHABLE = 'The cluster is unavailable'
@@ -228,6 +228,19 @@ test('recovers automatically after the cluster was unreachable', async () => {
   await q.put('reached', 'after')
   await fastForwardUntil(page.locator('pre.value', { hasText: 'after' }), RETRY_MS)
   await fastForwardUntil(page.getByText(UNREACHABLE).first(), RETRY_MS, 'detached')
+})
+
+test('catches up if the changes that it missed have been compacted', async () => {
+  await q.put('behind/gone', '')
+  const { page, cut, heal } = await openCuttable()
+  await fastForwardUntil(key(page, 'gone'), RETRY_MS)
+  await cut()
+  await q.delete('behind/gone')
+  const { revision } = await q.put('behind/added', '')
+  await q.call(Compact, { revision })
+  heal()
+  await fastForwardUntil(key(page, 'added'), RETRY_MS)
+  expect(await key(page, 'gone').count()).toBe(0)
 })
 
 test('does not report authentication as enabled if the cluster was unreachable', async () => {
@@ -304,6 +317,28 @@ test('toggles a flag in place and keeps its lease', async () => {
   expect(await axeViolations(page)).toEqual([])
 })
 
+test('ignores a second click on a switch, and reports only real conflicts', async () => {
+  await q.put('race/flag', 'false')
+  const { page, gate } = await openWithGate('keys/race/')
+  const release = () => {
+    gate.isHolding = false
+    gate.release()
+  }
+  await page.locator('tbody time').waitFor()
+  gate.isHolding = true
+  await page.getByRole('switch').dblclick()
+  release()
+  await page.getByRole('switch', { checked: true }).waitFor()
+  expect((await q.get('race/flag'))?.version).toBe(2)
+  expect(await page.getByText('Not saved').count()).toBe(0)
+  gate.isHolding = true
+  await page.getByRole('switch').click()
+  await q.put('race/flag', 'theirs')
+  release()
+  await page.getByText('Not saved: another client changed race/flag.').waitFor()
+  expect(await q.get('race/flag').text()).toBe('theirs')
+})
+
 test('keeps the URL of a hostile key and of its revisions across a reload', async () => {
   const name = Buffer.from('odd/..//a#b?revision=1%41\xff', 'latin1')
   const { revision } = await q.put(name, 'older')
@@ -336,6 +371,12 @@ test('pages through a large folder, and continues a search beyond its limit', as
   await page.getByText('Searched 10,000 of 10,100 keys').waitFor()
   await button(page, 'Continue search').click()
   await key(page, '10099').waitFor()
+  await q.put('many/Z0099', '')
+  await page.getByText('13 matches, ignoring case').waitFor()
+  await page.getByLabel('Search keys').fill('z0')
+  await page.getByText('No matches so far').waitFor()
+  await button(page, 'Continue search').click()
+  await key(page, 'Z0099').waitFor()
 })
 
 test('shows and counts a key that is put before the watch has started', async () => {

@@ -1,18 +1,23 @@
-/** The actions on all keys with a prefix. An empty prefix selects every key. */
+/** A folder's header, with the actions on all of its keys. */
+import { Download, History, Plus, Trash2, Upload } from 'lucide'
+import { Fragment } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { trackChange } from '../changes/track-change.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { downloadFile, fileTimestamp } from '../parts/download.ts'
+import { Icon } from '../parts/icon.tsx'
+import { Badge } from '../parts/layout.tsx'
 import { Menu } from '../parts/menu.tsx'
-import { hrefOf } from '../router.ts'
-import { clusterName, type Session } from '../session.ts'
+import { hrefOf, navigate } from '../router.ts'
+import { clusterName, type Session, type Span } from '../session.ts'
+import { Heading } from './heading.tsx'
 import { parseItems } from './item.ts'
-import { formatKey, formatKeyCount, prefixEnd, type Raw, toBytes } from './raw.ts'
+import { formatKey, formatKeyCount, prefixEnd, type Raw, shortName, toBytes } from './raw.ts'
 import { countKeys } from './read.ts'
 import { exportKeys, type ImportChange, importKeys, planImport } from './transfer.ts'
 
-export interface FolderPanelProps {
+export interface FolderHeaderProps {
   readonly session: Session
   readonly raw: Raw
 }
@@ -23,7 +28,7 @@ interface ImportPreview {
   readonly same: number
 }
 
-export function FolderPanel({ session, raw }: FolderPanelProps) {
+export function FolderHeader({ session, raw }: FolderHeaderProps) {
   const [total, setTotal] = useState(0)
   const [error, setError] = useState<string | null>(null)
   const [status, setStatus] = useState<string | null>(null)
@@ -59,36 +64,63 @@ export function FolderPanel({ session, raw }: FolderPanelProps) {
       setStatus(null)
       setDialog({ differences, same: items.length - differences.length })
     })
+  const to = prefixEnd(raw)
+  const covers = (span: Span) =>
+    span.from <= raw && (span.to === null || (to !== null && to <= span.to))
+  const overlaps = (span: Span) =>
+    (span.to === null || raw < span.to) && (to === null || span.from < to)
+  const mayCreate = session.writable.some(overlaps)
+  // The confirmation counts the keys, so the user must be able to read all of them.
+  const mayDelete = raw !== '' && session.writable.some(covers) && session.readable.some(covers)
   return (
     <>
-      <p role="status">{status}</p>
-      {error !== null && <Failure>{error}</Failure>}
-      <div class="actions">
+      <Heading raw={raw} kind="folder">
         <a class="button" href={hrefOf({ page: 'changes', prefix: raw })}>
-          Show changes
+          <Icon of={History} />
+          History
         </a>
         <button type="button" onClick={download}>
+          <Icon of={Download} />
           Export
         </button>
-        <label class="button">
-          Import
-          <input
-            type="file"
-            accept=".json,application/json"
-            onChange={({ currentTarget: input }) => {
-              void compare(input.files?.[0])
-              // Reset the input so that the same file can be selected again.
-              input.value = ''
-            }}
-          />
-        </label>
-        {raw !== '' && (
+        {mayCreate && (
+          <>
+            <label class="button">
+              <Icon of={Upload} />
+              Import
+              <input
+                type="file"
+                accept=".json,application/json"
+                onChange={({ currentTarget: input }) => {
+                  void compare(input.files?.[0])
+                  // Reset the input so that the same file can be selected again.
+                  input.value = ''
+                }}
+              />
+            </label>
+            <button
+              type="button"
+              class="primary"
+              onClick={() => navigate({ page: 'keys', prefix: raw, isCreating: true })}
+            >
+              <Icon of={Plus} />
+              New key
+            </button>
+          </>
+        )}
+        {mayDelete && (
           <Menu
             label="Folder actions"
-            items={[{ title: 'Delete folder', isDangerous: true, onSelect: confirmDelete }]}
+            items={[
+              { title: 'Delete folder', icon: Trash2, isDangerous: true, onSelect: confirmDelete },
+            ]}
           />
         )}
-      </div>
+      </Heading>
+      <p class="note" role="status">
+        {status}
+      </p>
+      {error !== null && <Failure>{error}</Failure>}
       {dialog === 'delete' && (
         <DeleteAll session={session} raw={raw} many={formatKeyCount(total)} onClose={close} />
       )}
@@ -131,19 +163,24 @@ function ImportDialog({ session, differences, same, onDone, onClose }: ImportPro
         {progress ??
           `${created} new, ${differences.length - created} changed, ${same} unchanged. Keys that are not in the file are kept.`}
       </p>
-      <ul class="named mono">
+      <div class="import-preview">
         {differences.slice(0, MAX_LISTED).map(({ key, entry }) => (
-          <li key={key} class="break">
-            {entry === null ? '+' : '~'} {formatKey(key)}
-          </li>
+          <Fragment key={key}>
+            <span>
+              <Badge tone={entry ? 'warning' : 'good'}>{entry ? 'Changed' : 'New'}</Badge>
+            </span>
+            <span class="mono break">{shortName(key)}</span>
+          </Fragment>
         ))}
-        {differences.length > MAX_LISTED && <li>and {differences.length - MAX_LISTED} more</li>}
-      </ul>
+      </div>
+      {differences.length > MAX_LISTED && (
+        <p class="hint">and {(differences.length - MAX_LISTED).toLocaleString('en')} more</p>
+      )}
     </ConfirmDialog>
   )
 }
 
-interface DeleteAllProps extends FolderPanelProps {
+interface DeleteAllProps extends FolderHeaderProps {
   readonly many: string
   readonly onClose: () => void
 }
