@@ -71,7 +71,11 @@ test('decodes protobuf with a descriptor set, which stays in the browser', async
   await choose(Buffer.from('no descriptors'))
   await page.getByText('Invalid descriptor set').waitFor()
   const sent: string[] = []
-  page.on('request', (request) => request.method() === 'POST' && sent.push(request.url()))
+  page.on('request', (request) => {
+    // The shell polls the members' status in the background.
+    const isPoll = /\/v3\/(?:maintenance\/status|cluster\/member\/list)$/.test(request.url())
+    if (request.method() === 'POST' && !isPoll) sent.push(request.url())
+  })
   await choose(set)
   await page.getByLabel('Message type').selectOption('shop.Cart')
   await page.getByText('"items": 5').waitFor()
