@@ -135,7 +135,22 @@ export function durableHost(ctx: DurableObjectState, object: () => string): Host
   return {
     abort: (reason) => ctx.abort(reason),
     log: (level, event, fields) => {
+      if ((level === 'debug' || level === 'info') && isDevelopmentBuild()) return
       console[level](JSON.stringify({ level, event, cluster, member, ...fields }))
     },
+  }
+}
+
+declare const process: { readonly env: { readonly NODE_ENV?: string } }
+
+/**
+ * Reports whether `wrangler dev` or Vite's dev server built this code, so that it logs to an app's
+ * terminal. Both replace this exact expression. In any other build, `process` may not exist.
+ */
+function isDevelopmentBuild(): boolean {
+  try {
+    return process.env.NODE_ENV === 'development'
+  } catch {
+    return false
   }
 }

@@ -25,7 +25,13 @@ beforeAll(async () => {
   wrangler = launch(
     join(root, 'node_modules/.bin/wrangler'),
     ['dev', '--cwd', copy, ...flags, '--show-interactive-dev-session=false'],
-    { WRANGLER_SEND_METRICS: 'false', WRANGLER_LOG_PATH: join(dir, 'log'), NO_COLOR: '1' },
+    {
+      WRANGLER_SEND_METRICS: 'false',
+      WRANGLER_LOG_PATH: join(dir, 'log'),
+      NO_COLOR: '1',
+      // Vitest sets this, but a user's shell does not.
+      NODE_ENV: '',
+    },
   )
   const { output } = wrangler
   expect(await waitFor(() => /Ready on/.test(output()), 90_000), output()).toBe(true)
@@ -46,6 +52,12 @@ test('wrangler dev creates a cluster without printing an error, with or without 
   await waitFor(() => /error/i.test(wrangler.output()), 3000)
   expect(wrangler.output().replace(/.*\.dev\.vars.*/g, '')).not.toMatch(/error/i)
   expect(metrics).not.toMatch(/^quorate_member_colo\{/m)
+})
+
+test("wrangler dev prints the audit log, but not the members' routine lines", async () => {
+  await post(`${url}/v3/auth/role/add`, { name: 'audited' }, 30_000)
+  await expect.poll(wrangler.output, { timeout: 30_000 }).toContain('"event":"audit"')
+  expect(wrangler.output()).not.toMatch(/"level":"(debug|info)","event":"(?!audit)/)
 })
 
 test('the deployed Worker redirects a browser from / to the dashboard', async () => {

@@ -47,6 +47,7 @@ async function bundle(contents: string, conditions: string[]): Promise<string> {
     conditions,
     target: 'es2024',
     external: ['cloudflare:*', 'node:*'],
+    define: { 'process.env.NODE_ENV': '"production"' },
     logLevel: 'error',
     plugins: [
       {

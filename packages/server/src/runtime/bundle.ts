@@ -17,6 +17,8 @@ export const WORKER_BUILD_OPTIONS = {
   conditions: ['workerd', 'worker', 'browser'],
   target: 'es2024',
   external: ['cloudflare:*', 'node:*'],
+  // Leave this to the app's bundler. By default, esbuild would replace it with "development".
+  define: { 'process.env.NODE_ENV': 'process.env.NODE_ENV' },
   legalComments: 'none',
   logLevel: 'error',
 } satisfies BuildOptions
