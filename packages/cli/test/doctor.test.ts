@@ -94,6 +94,17 @@ test('reports a data directory that other users can read', async () => {
   expect(await projectFindings(dir)).toMatchObject([{ state: 'failed' }])
 })
 
+test("checks the data directory in Wrangler's state directory", async () => {
+  const dir = tempDir()
+  writeFileSync(join(dir, 'wrangler.json'), '{}')
+  mkdirSync(join(dir, '.wrangler/state/quorate'), { recursive: true })
+  chmodSync(join(dir, '.wrangler/state/quorate'), 0o750)
+  expect((await projectFindings(dir)).at(-1)).toMatchObject({
+    state: 'failed',
+    message: expect.stringContaining('.wrangler/state/quorate/'),
+  })
+})
+
 test('reports how many failures a cluster tolerates', () => {
   const states = (...regions: readonly string[]) =>
     faultToleranceFindings(regions).map(({ state }) => state)

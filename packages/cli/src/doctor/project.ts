@@ -20,6 +20,7 @@ import {
   lacksRequestSignal,
   listAt,
 } from '../project/config.ts'
+import { defaultDataDir } from '../project/local.ts'
 import { bindingFindings, bindingsIn, type Deployment, userFindings } from './bindings.ts'
 import { type Finding, failure, faultToleranceFindings, passed, warning } from './finding.ts'
 
@@ -33,7 +34,7 @@ const KEEP_ALIVE_DATE = '2026-10-01'
  * service binding.
  */
 export async function projectFindings(dir: string, deployment?: Deployment): Promise<Finding[]> {
-  return [...(await configFindings(dir, deployment)), ...dataFindings(join(dir, '.quorate'))]
+  return [...(await configFindings(dir, deployment)), ...dataFindings(dir)]
 }
 
 async function configFindings(dir: string, deployment?: Deployment): Promise<Finding[]> {
@@ -167,22 +168,24 @@ function placementFindings(env: PlacementEnv): Finding[] {
 }
 
 /** Checks the permissions of the data directory, which holds keys, values and password hashes. */
-function dataFindings(dir: string): Finding[] {
+function dataFindings(project: string): Finding[] {
+  const name = defaultDataDir(project)
+  const dir = join(project, name)
   if (!existsSync(dir) || process.platform === 'win32') return []
   const { mode, uid } = statSync(dir)
   if (uid !== process.getuid?.())
     return [
       failure(
-        '.quorate/ is owned by another user',
+        `${name}/ is owned by another user`,
         'Run "quorate dev" as that user, or change the owner.',
       ),
     ]
   return (mode & 0o077) === 0
-    ? [passed('.quorate/ is accessible only to you')]
+    ? [passed(`${name}/ is accessible only to you`)]
     : [
         failure(
-          '.quorate/ is accessible to other users of this machine',
-          'Run: chmod -R go= .quorate',
+          `${name}/ is accessible to other users of this machine`,
+          `Run: chmod -R go= ${name}`,
         ),
       ]
 }
