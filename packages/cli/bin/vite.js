@@ -2,35 +2,74 @@
 // process. This file is plain JavaScript so that it needs no build.
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
+import { existsSync, realpathSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 
 // Vite may load this module again when it restarts. It configures the new server before it closes
-// the old one, so a cluster that counts its users keeps running.
+// the old one, so the new server takes over the running cluster.
 const CLUSTERS = Symbol.for('quorate.vite.clusters')
 globalThis[CLUSTERS] ??= new Map()
 const clusters = globalThis[CLUSTERS]
 
-export function quorate({ seed, args = [] } = {}) {
+export function quorate(options = {}) {
+  const args = toArgs(options)
   return {
     name: 'quorate',
     enforce: 'pre',
     apply: (_, { command, isPreview }) => command === 'serve' && !isPreview && !process.env.VITEST,
+    config: () => ({ server: { watch: { ignored: ['**/.quorate/**', '**/.wrangler/state/**'] } } }),
     async configureServer(server) {
       const { root, logger } = server.config
-      const cluster = clusters.get(root) ?? start(root, seed ? ['--seed', seed, ...args] : args)
+      const running = clusters.get(root)
+      if (running !== undefined && !isDeepStrictEqual(running.args, args)) await running.stop()
+      const cluster = clusters.get(root) ?? start(root, args)
       const url = await cluster.url
-      cluster.users++
+      cluster.owner = server.config
       const { printUrls } = server
       server.printUrls = () => {
         printUrls()
         logger.info(`  \u279c  Quorate: ${url}/ui`)
       }
     },
-    // Vite calls this once for each server that it closes.
+    // Vite calls this when it closes a server.
     async buildEnd() {
-      const cluster = clusters.get(this.environment.config.root)
-      if (cluster !== undefined && --cluster.users === 0) await cluster.stop()
+      const config = this.environment.getTopLevelConfig()
+      const cluster = clusters.get(config.root)
+      if (cluster?.owner === config) await cluster.stop()
     },
   }
+}
+
+/** Validates the plugin's options, and returns the arguments of `quorate dev`. */
+function toArgs(options) {
+  const invalid = (problem) => new TypeError(`quorate(): ${problem}`)
+  if (typeof options !== 'object' || options === null || Array.isArray(options))
+    throw invalid('options must be an object')
+  const { seed, args = [], ...rest } = options
+  const [unknown] = Object.keys(rest)
+  if (unknown !== undefined) throw invalid(`unknown option "${unknown}". Valid options: seed, args`)
+  if (seed !== undefined && (typeof seed !== 'string' || seed === ''))
+    throw invalid('seed must be the path of a file')
+  if (!Array.isArray(args) || args.some((arg) => typeof arg !== 'string'))
+    throw invalid('args must be an array of strings')
+  return seed === undefined ? args : ['--seed', seed, ...args]
+}
+
+/**
+ * Returns the variables that make Wrangler register the cluster where Cloudflare's plugin looks for
+ * services. Recent versions of the two default to different dev registries.
+ */
+function registryEnv(root) {
+  const name = '@cloudflare/vite-plugin'
+  const manifest = createRequire(join(root, 'package.json'))
+    .resolve.paths(name)
+    .map((dir) => join(dir, name, 'package.json'))
+    .find(existsSync)
+  if (manifest === undefined) return {}
+  const path = createRequire(realpathSync(manifest))('miniflare').getDefaultDevRegistryPath()
+  return { WRANGLER_REGISTRY_PATH: path, CLOUDFLARE_DEV_REGISTRY_PATH: path }
 }
 
 function start(root, args) {
@@ -38,12 +77,12 @@ function start(root, args) {
     cwd: root,
     execArgv: [],
     // In the app's environment, PORT is the app's port.
-    env: { ...process.env, PORT: undefined },
+    env: { ...process.env, PORT: undefined, ...registryEnv(root) },
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   })
   const exited = once(child, 'exit').finally(() => clusters.delete(root))
   const cluster = {
-    users: 0,
+    args,
     url: Promise.race([
       once(child, 'message').then(([{ url }]) => url),
       exited.then(() =>

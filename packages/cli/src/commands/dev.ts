@@ -9,7 +9,8 @@ import type { Command } from 'commander'
 import { CommandError } from '../errors.ts'
 import { readItems } from '../files/index.ts'
 import { example } from '../help.ts'
-import { boundService, defaultDataDir } from '../project/local.ts'
+import { warn } from '../output/terminal.ts'
+import { boundService, defaultDataDir, embedsCluster } from '../project/local.ts'
 import { loadServer } from '../server.ts'
 
 export function register(program: Command): void {
@@ -45,6 +46,8 @@ async function runDev(args: readonly string[], app: readonly string[]): Promise<
   const { seed: file } = readFlags(args)
   // Report a bad file before anything is started.
   if (typeof file === 'string') await readItems(file, undefined)
+  if ((app.length > 0 || process.connected) && embedsCluster())
+    warn('This app embeds its own cluster, so it does not need "quorate dev" or the Vite plugin.\n')
   // The server changes both of these.
   const [cwd, umask] = [process.cwd(), process.umask()]
   const stopping = new AbortController()
@@ -70,8 +73,12 @@ async function runDev(args: readonly string[], app: readonly string[]): Promise<
       // The user's variables may select another cluster or user.
       const env = Object.entries(process.env).filter(([name]) => !/^(QUORATE|ETCDCTL)_/.test(name))
       const flags = ['--endpoints', cluster.url, '--command-timeout', '60s']
-      const code = await start([...self, ...flags, 'import', file], Object.fromEntries(env))
-      if (code !== 0) await cluster.stop(code)
+      const words = [...self, ...flags, 'import', '--batches', file]
+      const code = await start(words, Object.fromEntries(env))
+      if (code !== 0) {
+        warn('The seed may be incomplete. Fix the file, and delete the data directory to retry.\n')
+        await cluster.stop(code)
+      }
     }
     // The Vite plugin waits for this message, and disconnects to stop the cluster.
     process.on('disconnect', () => cluster.stop(0))

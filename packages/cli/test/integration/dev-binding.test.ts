@@ -1,11 +1,12 @@
 /** Tests `quorate dev` and the Vite plugin in a Wrangler project with a service binding. */
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, test } from 'vitest'
 import { root, temporaryDir } from '../../../../test/harness/processes.ts'
+import { quorate } from '../../bin/vite.js'
 
 const CLI = join(root, 'packages/cli/bin/quorate.js')
 const APP = `import { connect } from '@quorate/client'
@@ -30,7 +31,10 @@ function createProject() {
   }
   writeFileSync(join(cwd, 'wrangler.json'), JSON.stringify(config))
   writeFileSync(join(cwd, 'index.js'), APP)
-  writeFileSync(join(cwd, 'seed.json'), '{"app/greeting":"hello","secret":"x"}')
+  // This is more than fits in one transaction.
+  const filler = Object.fromEntries(Array.from({ length: 200 }, (_, i) => [`filler/${i}`, 'x']))
+  const seed = { ...filler, 'app/greeting': 'hello', secret: 'x' }
+  writeFileSync(join(cwd, 'seed.json'), JSON.stringify(seed))
   symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'))
   const env = {
     ...process.env,
@@ -44,7 +48,7 @@ function createProject() {
 }
 
 const node = (args: readonly string[], project: object) =>
-  promisify(execFile)('node', args, { ...project, encoding: 'utf8' })
+  promisify(execFile)('node', args, { ...project, encoding: 'utf8', timeout: 240_000 })
 
 test('an app reads seeded data through its binding, also after losing a region', async () => {
   const project = createProject()
@@ -61,6 +65,10 @@ test('an app reads seeded data through its binding, also after losing a region',
   await expect.poll(read, { timeout: 60_000 }).toBe('hello denied')
   expect((await node([CLI, 'fault', 'kill', 'wnam'], project)).stdout).toMatch(/m1 +wnam +killed/)
   await expect.poll(read, { timeout: 60_000 }).toBe('hello denied')
+
+  const second = [CLI, 'dev', '--port', '0', '--data-dir', 'second', '--', 'true']
+  const stderr = expect.stringContaining('.wrangler/state/quorate already serves "store"')
+  await expect(node(second, project)).rejects.toMatchObject({ code: 1, stderr })
 
   const entry = join(project.cwd, 'registry/store')
   expect(existsSync(entry)).toBe(true)
@@ -80,18 +88,39 @@ test("a root password turns bindings off, and the command's exit code is returne
 }, 300_000)
 
 test('the Vite plugin keeps one cluster across a restart, and stops it with the server', async () => {
-  const script = `import { createServer } from 'vite'
+  const project = createProject()
+  // Cloudflare's plugin finds services in the registry of its own Miniflare, not in Wrangler's.
+  const registry = join(project.cwd, 'vite-registry')
+  const plugin = join(project.cwd, 'web/node_modules/@cloudflare/vite-plugin')
+  mkdirSync(join(plugin, 'node_modules'), { recursive: true })
+  writeFileSync(join(plugin, 'package.json'), '{}')
+  const miniflare = `exports.getDefaultDevRegistryPath = () => ${JSON.stringify(registry)}`
+  writeFileSync(join(plugin, 'node_modules/miniflare.js'), miniflare)
+  const script = `import { existsSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { createServer } from 'vite'
 import { quorate } from ${JSON.stringify(join(root, 'packages/cli/bin/vite.js'))}
-const plugins = [quorate({ args: ['--port', '0', '--together', '--no-service'] })]
-const server = await createServer({ plugins, server: { host: '127.0.0.1', port: 0 } })
+const plugins = [quorate({ args: ['--port', '0', '--together', '--service', 'store'] })]
+const server = await createServer({ root: 'web', plugins, server: { host: '127.0.0.1', port: 0 } })
 await server.listen()
 server.printUrls()
 await server.restart()
+while (!existsSync('vite-registry/store')) await sleep(100)
 server.printUrls()
 await server.close()`
   // The script exits only if the cluster has stopped.
-  const { stdout } = await node(['--input-type=module', '-e', script], createProject())
+  const { stdout } = await node(['--input-type=module', '-e', script], project)
   const urls = stdout.match(/(?<=Quorate: )\S+\/ui/g) ?? []
   expect(urls.length).toBeGreaterThanOrEqual(2)
   expect(new Set(urls).size).toBe(1)
 }, 300_000)
+
+test.each([
+  [null, 'options must be an object'],
+  [{ port: 4000 }, 'unknown option "port"'],
+  [{ seed: true }, 'seed must be the path of a file'],
+  [{ args: '--together' }, 'args must be an array of strings'],
+  [{ args: ['--port', 4000] }, 'args must be an array of strings'],
+])('the Vite plugin rejects the options %j', (options, message) => {
+  expect(() => quorate(options as never)).toThrow(message)
+})

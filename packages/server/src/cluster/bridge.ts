@@ -4,13 +4,16 @@
  * under the service's name. That Worker forwards each call to binding-port.worker.ts.
  */
 import { spawn } from 'node:child_process'
+import { createHash } from 'node:crypto'
 import { once } from 'node:events'
+import { openSync, readFileSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { type AddressInfo, connect, createServer } from 'node:net'
+import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { portSocket } from '../runtime/config.ts'
-import { writeRunFile } from '../runtime/data-dir.ts'
+import { acquireLock, makeDir, PRIVATE_FILE_MODE, writeRunFile } from '../runtime/data-dir.ts'
 import { OptionError } from './options.ts'
 import { HOST } from './ports.ts'
 
@@ -55,6 +58,23 @@ export function findWrangler(dir: string): string {
       'a service binding requires Wrangler. Run "npm install --save-dev wrangler", or pass --no-service.',
     )
   }
+}
+
+/**
+ * Reserves the service's name until this process exits, and throws if another cluster has it.
+ * Wrangler would silently connect every app to only one of the two.
+ */
+export async function claimService(service: string, dataDir: string): Promise<void> {
+  const { XDG_CONFIG_HOME, CLOUDFLARE_DEV_REGISTRY_PATH, WRANGLER_REGISTRY_PATH } = process.env
+  // Each dev registry has its own names.
+  const scope = JSON.stringify([service, CLOUDFLARE_DEV_REGISTRY_PATH, WRANGLER_REGISTRY_PATH])
+  const dir = makeDir(XDG_CONFIG_HOME || join(homedir(), '.config'), 'quorate/services')
+  const file = join(dir, createHash('sha256').update(scope).digest('hex'))
+  if (!(await acquireLock(openSync(file, 'a+', PRIVATE_FILE_MODE))))
+    throw new OptionError(
+      `the cluster in ${readFileSync(file, 'utf8')} already serves "${service}". Stop it, or change "service" in this app's binding.`,
+    )
+  writeFileSync(file, dataDir)
 }
 
 /**

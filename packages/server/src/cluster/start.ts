@@ -21,7 +21,7 @@ import { Runtime, type RuntimeOptions } from '../runtime/runtime.ts'
 import { tlsOptions } from '../runtime/tls.ts'
 import { watchNpm } from './ancestors.ts'
 import { banner } from './banner.ts'
-import { findWrangler, startBridge } from './bridge.ts'
+import { claimService, findWrangler, startBridge } from './bridge.ts'
 import {
   allMembers,
   type DataDir,
@@ -72,6 +72,7 @@ export async function startCluster(
   const env = authEnv(process.env)
   const options = { ...requested, service: allowedService(requested, env) }
   const wrangler = options.service === undefined ? undefined : findWrangler(process.cwd())
+  if (options.service !== undefined) await claimService(options.service, options.dataDir)
   const bindingKey = randomBytes(32).toString('hex')
   if (wrangler !== undefined) env[BINDING_KEY] = bindingKey
   // Make all new files private, including those that workerd creates (see runtime/data-dir.ts).

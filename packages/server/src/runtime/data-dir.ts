@@ -53,19 +53,23 @@ export async function lockDir(path: string, command: string): Promise<number> {
     if (error instanceof DataDirError) throw error
     throw unusable(path, error)
   }
-  // A process that was just killed may still hold the lock.
-  const deadline = performance.now() + LOCK_TIMEOUT_MS
-  while (!tryLock(lock)) {
-    if (performance.now() < deadline) {
-      await sleep(50)
-      continue
-    }
+  if (!(await acquireLock(lock)))
     throw new DataDirError(
       `${path} is in use by another ${command}, or by a workerd process that one left running.`,
     )
-  }
   makePrivate(path)
   return lock
+}
+
+/** Locks an open file until it is closed. Resolves to false if another process holds the lock. */
+export async function acquireLock(fd: number): Promise<boolean> {
+  // A process that was just killed may still hold the lock.
+  const deadline = performance.now() + LOCK_TIMEOUT_MS
+  while (!tryLock(fd)) {
+    if (performance.now() >= deadline) return false
+    await sleep(50)
+  }
+  return true
 }
 
 /**
