@@ -1,4 +1,4 @@
-import { formatBytes } from '../keys/value.ts'
+import { formatBytes } from '../keys/raw.ts'
 import { Stats } from '../parts/facts.tsx'
 import type { ClusterInfo } from './poll.ts'
 
