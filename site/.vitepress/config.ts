@@ -1,4 +1,4 @@
-import { watch, writeFileSync } from 'node:fs'
+import { readFileSync, watch, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { renderMermaidSVG } from 'beautiful-mermaid'
@@ -22,6 +22,7 @@ function generatePages(): Site {
   return site
 }
 const site = generatePages()
+const logo = `data:image/svg+xml;base64,${readFileSync(join(root, 'docs/logo.svg'), 'base64')}`
 
 /** Renders a Mermaid diagram to inline SVG at build time, in the theme's colors. */
 function renderDiagram(mermaid: string): string {
@@ -42,13 +43,13 @@ function renderDiagram(mermaid: string): string {
 export default defineConfig({
   title: 'Quorate',
   description: 'A strongly consistent key-value store on Cloudflare Durable Objects',
-  // An empty icon stops browsers from requesting /favicon.ico.
-  head: [['link', { rel: 'icon', href: 'data:,' }]],
+  head: [['link', { rel: 'icon', href: logo }]],
   srcDir: 'pages',
   outDir: 'dist',
   cacheDir: 'node_modules/.cache',
   ignoreDeadLinks: 'localhostLinks',
   themeConfig: {
+    logo,
     search: {
       provider: 'local',
       options: {
