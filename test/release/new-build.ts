@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { type BuildOptions, build } from 'esbuild'
 import { MAX_MEMBERS } from '../../packages/server/src/cluster/options.ts'
-import { bundleOptions } from '../../packages/server/src/runtime/bundle.ts'
+import { bundleOptions, WORKER_BUILD_OPTIONS } from '../../packages/server/src/runtime/bundle.ts'
 import { maxStoreFormat } from '../../src/mvcc/tables/migrations.ts'
 import { CLUSTER_FORMAT } from '../../src/version.ts'
 import { root } from '../harness/processes.ts'
@@ -20,7 +20,7 @@ export interface Build {
  */
 function imitateFormatChange(format: number): Pick<BuildOptions, 'define' | 'inject'> {
   return {
-    define: { TEST_CLUSTER_FORMAT: String(format) },
+    define: { ...WORKER_BUILD_OPTIONS.define, TEST_CLUSTER_FORMAT: String(format) },
     inject: [join(root, 'test/harness/store-migration.ts')],
   }
 }
