@@ -47,6 +47,7 @@ export function ChangeList({ changes, first, compact, hidesKeys, actionFor }: Ch
         const [from, to] = [change.previous?.value ?? null, change.entry?.value ?? null]
         const [before, after] = [inlineText(from), inlineText(to)]
         const isInline = before !== null && after !== null && before !== after
+        const losesLease = Boolean(change.previous?.lease) && change.entry?.lease === 0n
         return (
           <div key={key} class="key-change">
             <div class="key-line">
@@ -64,6 +65,7 @@ export function ChangeList({ changes, first, compact, hidesKeys, actionFor }: Ch
                     {after && <ins>{after}</ins>}
                   </span>
                 )}
+                {losesLease && <Badge tone="warning">lease removed</Badge>}
                 {compact && left > 0 && <span class="hint">and more</span>}
                 {!compact && kind === 'update' && from === null && (
                   <span class="hint">The previous value was compacted.</span>

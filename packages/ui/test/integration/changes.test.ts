@@ -60,6 +60,18 @@ test('a rollback undoes only what its preview showed, and then settles', async (
   expect((await q.getAll({ prefix: 'undo/' })).map((entry) => entry.text())).toEqual(['old'])
 })
 
+test('a rollback preview shows that a key will lose its lease', async () => {
+  const { ID: lease } = await q.call(rpc.LeaseGrant, { TTL: 3600n })
+  await q.put('leased/a', 'same')
+  const { revision } = await q.put('leased/a', 'same', { lease })
+  const page = await openPage(`${url}/ui#/changes/leased/`)
+  await undo(page, revision)
+  await page.getByRole('dialog').getByText('lease removed').waitFor()
+  await button(page, 'Undo').click()
+  await page.getByRole('article').getByText('lease removed').waitFor()
+  expect((await q.get('leased/a'))?.lease).toBe(0n)
+})
+
 test('undoes a revision in its folder only, and warns about later changes', async () => {
   await q.put('shop/eu/a', '1')
   const { revision } = await q
