@@ -57,7 +57,7 @@ export function Editor(props: EditorProps) {
     return (
       <ConflictView
         {...conflict}
-        isNew={base === null}
+        base={base}
         isBusy={isBusy}
         error={error}
         onSave={() => save(conflict.theirs)}
@@ -106,7 +106,7 @@ export function Editor(props: EditorProps) {
 }
 
 interface ConflictProps extends Conflict {
-  readonly isNew: boolean
+  readonly base: Entry | null
   readonly isBusy: boolean
   readonly error: string | null
   readonly onSave: () => void
@@ -115,15 +115,19 @@ interface ConflictProps extends Conflict {
 }
 
 function ConflictView(props: ConflictProps) {
-  const { theirs, mine, isNew, isBusy, error, onSave, onDiscard, onBack } = props
+  const { theirs, mine, base, isBusy, error, onSave, onDiscard, onBack } = props
+  const deleted = base?.lease
+    ? 'It was deleted, or its lease ended. If you recreate it, it will have no lease and will not expire.'
+    : 'Another client deleted it.'
   return (
     <div class="conflict stack">
       <Failure>
-        Not saved: {isNew ? 'this key already exists' : 'the key changed while you were editing'}.
+        Not saved:{' '}
+        {base === null ? 'this key already exists' : 'the key changed while you were editing'}.
       </Failure>
       <p>
         {theirs === null
-          ? 'Another client deleted it.'
+          ? deleted
           : `It was last written at revision ${theirs.revision}. Saving your value would make these changes:`}
       </p>
       {theirs !== null && <Diff from={theirs.value} to={mine} />}

@@ -6,7 +6,7 @@ import type { Page, WebSocketRoute } from 'playwright-core'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
 import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
 import { type Client, connect, op } from '../../../client/src/index.ts'
-import { Compact, LeaseGrant } from '../../../client/src/rpc.ts'
+import { Compact, LeaseGrant, LeaseRevoke } from '../../../client/src/rpc.ts'
 import {
   axeViolations,
   button,
@@ -151,6 +151,17 @@ test('keeps a draft if the key is changed or deleted during the edit', async () 
   await button(page, 'Recreate key').click()
   await page.locator('pre.value', { hasText: 'on' }).waitFor()
   expect(await q.get('switch').text()).toBe('on')
+})
+
+test('warns that a recreated key will not have its lease', async () => {
+  const { ID: lease } = await q.call(LeaseGrant, { TTL: 3600n })
+  await q.put('holder', 'a', { lease })
+  const page = await open('key/holder')
+  await button(page, 'Edit').click()
+  await q.call(LeaseRevoke, { ID: lease })
+  await button(page, 'Save').click()
+  await page.getByText('it will have no lease and will not expire').waitFor()
+  expect(await q.get('holder')).toBeNull()
 })
 
 test('exports and imports keys', async () => {
