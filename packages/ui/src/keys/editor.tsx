@@ -68,6 +68,8 @@ export function Editor(props: EditorProps) {
   return (
     <form
       class="editor stack"
+      // A successful save discards the draft, including anything that was typed in the meantime.
+      inert={isBusy}
       onSubmit={(event) => {
         event.preventDefault()
         void save(base)
@@ -120,7 +122,7 @@ function ConflictView(props: ConflictProps) {
     ? 'It was deleted, or its lease ended. If you recreate it, it will have no lease and will not expire.'
     : 'Another client deleted it.'
   return (
-    <div class="conflict stack">
+    <div class="conflict stack" inert={isBusy}>
       <Failure>
         Not saved:{' '}
         {base === null ? 'this key already exists' : 'the key changed while you were editing'}.

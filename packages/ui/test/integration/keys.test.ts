@@ -269,6 +269,23 @@ test('does not report authentication as enabled if the cluster was unreachable',
   expect(await page.getByText(/^Authentication is disabled/).count()).toBe(1)
 })
 
+test('accepts no input while a save is in progress', async () => {
+  await q.put('slow', 'old')
+  const { page, gate } = await openWithGate('key/slow')
+  await button(page, 'Edit').click()
+  const editor = page.getByLabel('Value as text')
+  await editor.fill('new')
+  gate.isHolding = true
+  await button(page, 'Save').click()
+  await page.locator('.editor .primary:disabled').waitFor()
+  await editor.focus()
+  await page.keyboard.type('lost')
+  expect(await editor.textContent()).toBe('new')
+  gate.isHolding = false
+  gate.release()
+  await value(page, 'new').waitFor()
+})
+
 test('stops an import when the user cancels it', async () => {
   await q.put('halved/a', 'a')
   const { page, gate } = await openWithGate()
