@@ -62,6 +62,20 @@ const jsonLinter = linter((view) =>
   }),
 )
 
+/**
+ * When typing replaces highlighted text, Chromium copies its color into a style attribute, which
+ * violates the CSP. This makes the replacement in place of the browser.
+ */
+const typeOverSelection = EditorView.domEventHandlers({
+  beforeinput({ inputType, data }, view) {
+    const { state } = view
+    if (inputType !== 'insertText' || data === null || state.selection.main.empty) return false
+    const replacement = state.replaceSelection(data.replace(/\r?\n/g, state.lineBreak))
+    view.dispatch(replacement, { userEvent: 'input.type', scrollIntoView: true })
+    return true
+  },
+})
+
 const LANGUAGES = {
   json: [json(), jsonLinter],
   yaml: [yaml(), yamlLinter],
@@ -98,6 +112,7 @@ export function CodeEditor(props: CodeEditorProps) {
       EditorView.lineWrapping,
       // Tab is not bound, so it moves the focus.
       keymap.of([...defaultKeymap, ...historyKeymap]),
+      typeOverSelection,
       history(),
       lineNumbers(),
       highlightSpecialChars(),

@@ -333,6 +333,26 @@ test('marks invalid JSON, and saves a message without changing line endings', as
   expect((await q.history('crlf')).revisions[0]?.message).toBe('why')
 })
 
+test('types and pastes over highlighted text without violating the CSP', async () => {
+  await q.put('typed', 'a: 1\nb: 2')
+  const page = await open('key/typed')
+  await button(page, 'YAML').click()
+  await button(page, 'Edit').click()
+  const editor = page.getByLabel('Value as yaml')
+  await editor.locator('.cm-line span').first().waitFor()
+  await editor.press('ControlOrMeta+a')
+  await page.keyboard.type('c: 3')
+  await expect.poll(() => editor.textContent()).toBe('c: 3')
+  for (const shortcut of 'acv') await page.keyboard.press(`ControlOrMeta+${shortcut}`)
+  await page.keyboard.press('Enter')
+  await page.keyboard.press('ControlOrMeta+v')
+  await page.keyboard.press('Shift+Home')
+  await page.keyboard.type('d: 4')
+  await button(page, 'Save').click()
+  await value(page, 'd: 4').waitFor()
+  expect(await q.get('typed').text()).toBe('c: 3\nd: 4')
+})
+
 test('toggles a flag in place and keeps its lease', async () => {
   const { ID: lease } = await q.call(LeaseGrant, { TTL: 3600n })
   await q.put('flags/dark', 'false', { lease })
