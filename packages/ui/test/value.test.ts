@@ -59,6 +59,7 @@ test.each([
   ['true\n', 'Text', 'true '],
   ['-1.5', 'Number', '-1.5'],
   ['{\n  "a": 1\n}', 'JSON', '{ "a": 1 }'],
+  ['a:\r\n  - 1\n\nb:\t2', 'Text', 'a: - 1 b: 2'],
   ['{a', 'Text', '{a'],
   ['a\0', 'Binary', '61 00'],
   ['x'.repeat(121), 'Text', `${'x'.repeat(120)}…`],

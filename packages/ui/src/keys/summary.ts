@@ -23,7 +23,7 @@ export function summarize({ value, lease }: Pick<Entry, 'value' | 'lease'>): Sum
     return { type: 'Binary', preview: digits + (size > HEX_PREVIEW_BYTES ? '…' : ''), size, lease }
   }
   const start = text.slice(0, 8 * PREVIEW_BYTES)
-  const line = new TextEncoder().encode(start.replace(/\r?\n[ \t]*/g, ' '))
+  const line = new TextEncoder().encode(start.replace(/[\t\n\r][\t\n\r ]*/g, ' '))
   const isCut = line.length > PREVIEW_BYTES || start.length < text.length
   const preview = previewValue(line, PREVIEW_BYTES) + (isCut ? '…' : '')
   return { type: typeOf(text), preview, size, lease }

@@ -1,7 +1,8 @@
 /** The Leases tab: leases with their keys, and the locks and elections built on them. */
 
 import { useEffect, useState } from 'preact/hooks'
-import { formatKey, previewValue } from '../keys/raw.ts'
+import { formatKey } from '../keys/raw.ts'
+import { summarize } from '../keys/summary.ts'
 import { Failure } from '../parts/dialog.tsx'
 import { Card, PageHeader } from '../parts/layout.tsx'
 import { startPolling } from '../parts/polling.ts'
@@ -80,7 +81,7 @@ function Queues({ queues }: { readonly queues: readonly Queue[] }) {
         {
           title: 'Value',
           className: 'cut',
-          cell: ({ entries: [holder] }) => holder && previewValue(holder.value, 200),
+          cell: ({ entries: [holder] }) => holder && summarize(holder).preview,
         },
         { title: 'Waiters', className: 'number', cell: ({ entries }) => entries.length - 1 },
       ]}
