@@ -154,7 +154,8 @@ function ImportDialog({ session, differences, same, onDone, onClose }: ImportPro
         const done = await importKeys(session, differences, controller.signal, (put) =>
           setProgress(`${formatKeyCount(put)} written…`),
         )
-        if (done > 0) trackChange(session, session.client.revision, 'Import finished')
+        const title = done < differences.length ? 'Import stopped' : 'Import finished'
+        if (done > 0) trackChange(session, session.client.revision, title)
         onDone(`${formatKeyCount(done)} imported.`)
       }}
       onClose={onClose}

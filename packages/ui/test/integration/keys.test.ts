@@ -311,6 +311,7 @@ test('stops an import when the user cancels it', async () => {
   const summary = await page.getByText(/^[\d,]+ keys imported.$/).textContent()
   const imported = Number(summary?.replace(/\D/g, ''))
   expect(imported).toBeLessThan(1000)
+  await page.getByText('Import stopped').waitFor()
   expect(await q.getAll({ prefix: 'halved/n' })).toHaveLength(imported)
 })
 
