@@ -1,5 +1,5 @@
 /** The key table with slow reads, large values and restricted users, and the form for new keys. */
-import type { Page } from 'playwright-core'
+import type { Page, Request } from 'playwright-core'
 import { afterAll, expect, test } from 'vitest'
 import { bytes } from '../../../../test/harness/encoding.ts'
 import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
@@ -36,6 +36,34 @@ test('marks keys as stale until a linearizable read succeeds', async () => {
   quorum.resolve()
   await page.getByRole('switch', { checked: false, disabled: false }).waitFor()
   expect(await page.getByText('may be out of date').count()).toBe(0)
+})
+
+test('ignores a late response for a folder that the user has left', async () => {
+  await q.put('left/old', 'x')
+  await q.put('right/first', 'x')
+  const release = Promise.withResolvers<void>()
+  const reads: Request[] = []
+  const prepare = async (page: Page) => {
+    await page.routeWebSocket(/session/, (socket) => socket.close())
+    await page.route('**/v3/kv/range', async (route) => {
+      if (atob(route.request().postDataJSON().key).startsWith('left/')) {
+        reads.push(route.request())
+        await release.promise
+      }
+      await route.continue()
+    })
+  }
+  const page = await openPage(`${url}/ui#/keys/left/`, { prepare })
+  await expect.poll(() => reads.length, { timeout: 60_000 }).toBeGreaterThan(0)
+  await page.goto(`${url}/ui#/keys/right/`)
+  await key(page, 'first').waitFor()
+  release.resolve()
+  await Promise.all(reads.map(async (read) => (await read.response())?.finished()))
+  await q.put('right/second', 'x')
+  await key(page, 'second').waitFor()
+  expect(await page.getByRole('rowheader').allTextContents()).toEqual(['first', 'second'])
+  // Only the count was requested. The page did not go on to list the folder.
+  for (const read of reads) expect(Number(read.postDataJSON().limit)).toBe(1)
 })
 
 test('pauses previews of large values, and deletes a folder', async () => {
