@@ -31,6 +31,8 @@ beforeAll(async () => {
       NO_COLOR: '1',
       // Vitest sets this, but a user's shell does not.
       NODE_ENV: '',
+      // Outside tests, Wrangler downloads a file, and prints an error if there is no network.
+      CLOUDFLARE_CF_FETCH_ENABLED: 'false',
     },
   )
   const { output } = wrangler

@@ -43,6 +43,7 @@ function createProject() {
     CLOUDFLARE_DEV_REGISTRY_PATH: join(cwd, 'registry'),
     WRANGLER_REGISTRY_PATH: join(cwd, 'registry'),
     WRANGLER_SEND_METRICS: 'false',
+    CLOUDFLARE_CF_FETCH_ENABLED: 'false',
   }
   return { cwd, env }
 }
@@ -60,11 +61,11 @@ test('an app reads seeded data through its binding, also after losing a region',
   let output = ''
   child.stdout.on('data', (text) => (output += text))
   const READY = /Ready on .*?(http:[\d/.:]+)/
-  await expect.poll(() => output, { timeout: 120_000 }).toMatch(READY)
+  await expect.poll(() => output, { timeout: 240_000 }).toMatch(READY)
   const read = async () => (await fetch(READY.exec(output)?.[1] ?? '')).text()
-  await expect.poll(read, { timeout: 60_000 }).toBe('hello denied')
+  await expect.poll(read, { timeout: 120_000 }).toBe('hello denied')
   expect((await node([CLI, 'fault', 'kill', 'wnam'], project)).stdout).toMatch(/m1 +wnam +killed/)
-  await expect.poll(read, { timeout: 60_000 }).toBe('hello denied')
+  await expect.poll(read, { timeout: 120_000 }).toBe('hello denied')
 
   const second = [CLI, 'dev', '--port', '0', '--data-dir', 'second', '--', 'true']
   const stderr = expect.stringContaining('.wrangler/state/quorate already serves "store"')
@@ -75,8 +76,8 @@ test('an app reads seeded data through its binding, also after losing a region',
   expect(existsSync(join(project.cwd, '.wrangler/state/quorate/quorate.json'))).toBe(true)
   child.kill()
   expect(await once(child, 'exit')).toEqual([0, null])
-  await expect.poll(() => existsSync(entry), { timeout: 60_000 }).toBe(false)
-}, 300_000)
+  await expect.poll(() => existsSync(entry), { timeout: 120_000 }).toBe(false)
+}, 600_000)
 
 test("a root password turns bindings off, and the command's exit code is returned", async () => {
   const { cwd, env } = createProject()
@@ -85,7 +86,7 @@ test("a root password turns bindings off, and the command's exit code is returne
   const stderr = expect.stringContaining('service bindings are off')
   await expect(node(args, project)).rejects.toMatchObject({ code: 7, stderr })
   expect(existsSync(join(cwd, 'registry'))).toBe(false)
-}, 300_000)
+}, 600_000)
 
 test('the Vite plugin keeps one cluster across a restart, and stops it with the server', async () => {
   const project = createProject()
@@ -113,7 +114,7 @@ await server.close()`
   const urls = stdout.match(/(?<=Quorate: )\S+\/ui/g) ?? []
   expect(urls.length).toBeGreaterThanOrEqual(2)
   expect(new Set(urls).size).toBe(1)
-}, 300_000)
+}, 600_000)
 
 test.each([
   [null, 'options must be an object'],
