@@ -1,7 +1,7 @@
 import { type Client, type Entry, type Operation, op } from '@quorate/client'
 import { Txn } from '@quorate/client/rpc'
 import type { Command } from 'commander'
-import { MAX_TXN_OPS, splitIntoBatches } from '../bulk.ts'
+import { MAX_TXN_OPS, readPages, splitIntoBatches } from '../bulk.ts'
 import { connect } from '../connect.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { formatOption, readItems } from '../files/index.ts'
@@ -80,7 +80,7 @@ interface ImportEntry {
 interface Write {
   readonly key: Uint8Array
   readonly value?: Uint8Array
-  readonly entry: Entry | null
+  readonly entry: Pick<Entry, 'revision' | 'lease'> | null
 }
 
 /**
@@ -199,11 +199,12 @@ class Import {
   }
 
   async deleteMissing(prefix: string, isImported: (key: string) => boolean): Promise<void> {
-    for await (const page of this.#client.list({ prefix }, { keysOnly: true }).pages()) {
+    // A keys-only read would omit the leases.
+    for await (const page of readPages(this.#client, Buffer.from(prefix))) {
       // Keys with a lease, such as locks and service registrations, are not expected in the file.
       const missing = page
         .filter(({ lease }) => lease === 0n)
-        .map((entry) => ({ key: entry.keyBytes, entry }))
+        .map(({ keyBytes, revision, lease }) => ({ key: keyBytes, entry: { revision, lease } }))
         .filter(({ key }) => !isImported(Buffer.from(key).toString('latin1')))
       for (let i = 0; i < missing.length; i += MAX_TXN_OPS)
         await this.#runSplitting(missing.slice(i, i + MAX_TXN_OPS), async (part) => {
