@@ -2,7 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { startArgs } from '../src/commands/dev.ts'
+import { isUnused, startArgs } from '../src/commands/dev.ts'
+import { serve } from './run.ts'
 
 test('a new cluster runs each member in its own process by default', () => {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-test-'))
@@ -15,4 +16,13 @@ test('a new cluster runs each member in its own process by default', () => {
   expect(startArgs([], env)).toEqual([])
   mkdirSync(join(dir, 'new'))
   expect(startArgs([`--data-dir=${join(dir, 'new')}`], env)).toHaveLength(2)
+})
+
+test('a seed waits for a leader, but not for a cluster that rejects it', async () => {
+  const statuses = [503, 504, 200, 400]
+  const url = await serve((_, response) => {
+    response.writeHead(statuses.shift() ?? 200).end('{"header":{"revision":"1"}}')
+  })
+  expect(await isUnused(url)).toBe(true)
+  await expect(isUnused(url)).rejects.toThrow('--seed cannot read the cluster')
 })

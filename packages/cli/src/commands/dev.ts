@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { constants } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import type { Command } from 'commander'
 import { CommandError } from '../errors.ts'
@@ -12,6 +13,9 @@ import { example } from '../help.ts'
 import { warn } from '../output/terminal.ts'
 import { boundService, defaultDataDir, embedsCluster } from '../project/local.ts'
 import { loadServer } from '../server.ts'
+
+const SEED_TIMEOUT_MS = 60_000
+const RETRY_MS = 200
 
 export function register(program: Command): void {
   const command = program
@@ -72,7 +76,7 @@ async function runDev(args: readonly string[], app: readonly string[]): Promise<
       const self = [process.execPath, ...process.execArgv, process.argv[1] ?? '']
       // The user's variables may select another cluster or user.
       const env = Object.entries(process.env).filter(([name]) => !/^(QUORATE|ETCDCTL)_/.test(name))
-      const flags = ['--endpoints', cluster.url, '--command-timeout', '60s']
+      const flags = ['--endpoints', cluster.url, '--command-timeout', `${SEED_TIMEOUT_MS}ms`]
       const words = [...self, ...flags, 'import', '--batches', file]
       const code = await start(words, Object.fromEntries(env))
       if (code !== 0) {
@@ -88,10 +92,17 @@ async function runDev(args: readonly string[], app: readonly string[]): Promise<
   await once(process, 'beforeExit')
 }
 
-/** Reports whether no key has ever been written to the cluster. */
-async function isUnused(url: string): Promise<boolean> {
+/** Reports whether no key has ever been written to the cluster. Waits for its first election. */
+export async function isUnused(url: string): Promise<boolean> {
   const request = { method: 'POST', body: '{"key":"AA=="}' }
-  const response = await fetch(`${url}/v3/kv/range`, request).catch(() => undefined)
+  const read = () => fetch(`${url}/v3/kv/range`, request).catch(() => undefined)
+  const deadline = performance.now() + SEED_TIMEOUT_MS
+  let response = await read()
+  while (response !== undefined && response.status >= 500 && performance.now() < deadline) {
+    await response.body?.cancel()
+    await sleep(RETRY_MS)
+    response = await read()
+  }
   if (!response?.ok)
     throw new CommandError(
       '--seed cannot read the cluster. It does not support TLS or authentication.',
