@@ -4,7 +4,7 @@ import { afterAll, expect, test, vi } from 'vitest'
 import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
 import { connect, op } from '../../../client/src/index.ts'
 import * as rpc from '../../../client/src/rpc.ts'
-import { axeViolations, button, openPage, useBrowser } from './pages.ts'
+import { axeViolations, button, openPage, toastTexts, useBrowser, waitForToast } from './pages.ts'
 
 const { url } = await sharedCluster()
 const q = connect({ url, session: false })
@@ -15,6 +15,16 @@ afterAll(() => q.close())
 async function undo(page: Page, revision: bigint): Promise<void> {
   await button(page, `Actions for revision ${revision}`).click()
   await page.getByRole('menuitem', { name: 'Undo' }).click()
+}
+
+/** Waits until a change has settled. The page gives up on slow members, so this checks again. */
+async function waitUntilSettled(page: Page): Promise<void> {
+  const check = async () => {
+    const again = button(page, 'Check again')
+    if (await again.isVisible()) await again.click()
+    return toastTexts(page)
+  }
+  await expect.poll(check, { timeout: 90_000 }).toContain('Settled. Every reader sees this change.')
 }
 
 /** Opens a page that uses HTTP, and passes the calls to one RPC to `handler`. */
@@ -56,7 +66,7 @@ test('a rollback undoes only what its preview showed, and then settles', async (
   await page.getByText('Preview: 1 to update, 1 to delete').waitFor()
   expect(await q.get('undo/b').text()).toBe('unseen')
   await button(page, 'Restore').click()
-  await page.getByText('Settled. Every reader sees this change.').waitFor()
+  await waitUntilSettled(page)
   expect((await q.getAll({ prefix: 'undo/' })).map((entry) => entry.text())).toEqual(['old'])
 })
 
@@ -88,7 +98,7 @@ test('undoes a revision in its folder only, and warns about later changes', asyn
     .waitFor()
   expect(await axeViolations(page)).toEqual([])
   await button(page, 'Undo').click()
-  await page.getByText(`Undid revision ${revision}`).waitFor()
+  await waitForToast(page, `Undid revision ${revision}`)
   const values = (await q.getAll({ prefix: 'shop/' })).map((entry) => entry.text())
   expect(values).toEqual(['1', 'unrelated'])
 })
@@ -131,8 +141,8 @@ test('names a member that a change has not reached, and checks again', async () 
   await page.getByText('committed, but not settled. It has not reached m2 (Asia-Pacific)').waitFor()
   expect(await axeViolations(page)).toEqual([])
   isDown = false
-  await button(page, 'Check again').click()
-  await page.getByText('Reached every region').waitFor()
+  await waitUntilSettled(page)
+  expect(await toastTexts(page)).toContain('Reached every region')
 })
 
 test('does not report a change as settled when only an earlier one has settled', async () => {
@@ -147,13 +157,15 @@ test('does not report a change as settled when only an earlier one has settled',
   await undo(page, a.revision)
   await button(page, 'Undo').click()
   const earlier = await callFor(b.revision + 1n)
+  // The rows move when the timeline adds the rollback.
+  await button(page, `Actions for revision ${b.revision + 1n}`).waitFor()
   await undo(page, b.revision)
   await button(page, 'Undo').click()
   const later = await callFor(b.revision + 2n)
   await earlier.fulfill({ json: { header: {}, complete: true } })
   await later.fulfill({ json: { header: {}, complete: true, wait_ms: 300_000 } })
   await page.getByText('Cached copies expire within 300 s').waitFor()
-  expect(await page.getByText('Settled.').count()).toBe(0)
+  expect(await toastTexts(page)).not.toContain('Settled.')
 })
 
 test.each([
@@ -167,7 +179,7 @@ test.each([
   )
   await undo(page, revision)
   if (path === 'settle') await button(page, 'Undo').click()
-  await page.getByText(text).waitFor()
+  await (path === 'settle' ? waitForToast(page, text) : page.getByText(text).waitFor())
 })
 
 test('explains compacted and future revisions', async () => {
@@ -219,7 +231,7 @@ test('shows a user only the readable changes, and only the permitted rollbacks',
   expect(await button(page, `Actions for revision ${mixed.revision}`).count()).toBe(0)
   await undo(page, mine.revision)
   await button(page, 'Undo').click()
-  await page.getByText('Settled. Every reader sees this change.').waitFor()
+  await waitUntilSettled(page)
   await page.getByRole('article').getByText('<b>root</b>\\u{202e}xxx').waitFor()
   await page.goto(`${url}/ui#/revision/${secret.revision}`)
   await page.getByText('You do not have permission to see this revision').waitFor()

@@ -16,6 +16,7 @@ import {
   type PageOptions,
   useBrowser,
   value,
+  waitForToast,
 } from './pages.ts'
 
 let url: string
@@ -378,10 +379,13 @@ test('ignores a second click on a switch, and reports only real conflicts', asyn
     gate.release()
   }
   await page.locator('tbody time').waitFor()
+  await page.getByRole('switch', { disabled: false }).waitFor()
   gate.isHolding = true
   await page.getByRole('switch').dblclick()
   release()
   await page.getByRole('switch', { checked: true }).waitFor()
+  // The switch ignores clicks until the response arrives, which can be after the watch event.
+  await waitForToast(page, 'Set to true')
   expect((await q.get('race/flag'))?.version).toBe(2)
   expect(await page.getByText('Not saved').count()).toBe(0)
   gate.isHolding = true

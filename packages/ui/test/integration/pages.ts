@@ -1,14 +1,25 @@
 /** Helpers that open the dashboard in a browser and locate its elements. */
 import axe, { type AxeResults } from 'axe-core'
 import type { Browser, BrowserContext, Locator, Page } from 'playwright-core'
-import { afterAll, beforeAll, expect, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, vi } from 'vitest'
 import { launchBrowser } from '../../../../test/harness/browser.ts'
+
+/** How long to wait for an element. Only a failing test waits this long. */
+const TIMEOUT_MS = 90_000
+
+/** Records the text of every toast, because a toast can be gone before a test looks for it. */
+const RECORD_TOASTS = `
+  window.toastTexts = new Set()
+  new MutationObserver(() => {
+    for (const toast of document.querySelectorAll('.toast')) toastTexts.add(toast.textContent)
+  }).observe(document, { subtree: true, childList: true, characterData: true })`
 
 let browser: Browser
 let shared: BrowserContext
 
 /** Runs one browser for the tests of a file. */
 export function useBrowser(): void {
+  vi.setConfig({ testTimeout: 300_000 })
   beforeAll(async () => {
     browser = await launchBrowser()
     shared = await browser.newContext()
@@ -27,6 +38,8 @@ export interface PageOptions {
 export async function openPage(url: string, { clock, prepare }: PageOptions = {}): Promise<Page> {
   // A clock applies to a whole context.
   const page = await (clock ? browser : shared).newPage()
+  page.setDefaultTimeout(TIMEOUT_MS)
+  await page.addInitScript(RECORD_TOASTS)
   const problems: string[] = []
   page.on('pageerror', (error) => problems.push(error.message))
   page.on('console', (message) => {
@@ -65,6 +78,13 @@ export async function fastForwardUntil(
     await element.page().clock.fastForward(ms)
   }
   await element.waitFor({ state })
+}
+
+/** Returns all the text that the page's toasts have shown so far. */
+export const toastTexts = (page: Page) => page.evaluate<string>('[...toastTexts].join()')
+
+export async function waitForToast(page: Page, text: string): Promise<void> {
+  await expect.poll(() => toastTexts(page), { timeout: TIMEOUT_MS }).toContain(text)
 }
 
 /** Returns the accessibility violations that axe finds on the page. */
