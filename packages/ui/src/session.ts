@@ -2,14 +2,8 @@
 
 import { type CallOptions, type Client, connect, QuorateError } from '@quorate/client'
 import { Authenticate, Range, RoleGet, UserGet } from '@quorate/client/rpc'
-import { type Raw, toRaw } from './keys/raw.ts'
+import { type Raw, type Span, toRaw } from './keys/raw.ts'
 import { hasReason } from './reason.ts'
-
-/** A half-open key range. A null `to` means that it has no upper bound. */
-export interface Span {
-  readonly from: Raw
-  readonly to: Raw | null
-}
 
 export interface Session {
   readonly client: Client

@@ -1,11 +1,12 @@
 /** Reads and follows the history of the keys that the user may read. */
 import type { HistoryPage, HistoryRevision } from '@quorate/client'
 import { useEffect, useState } from 'preact/hooks'
+import type { Span } from '../keys/raw.ts'
 import { readableSpans, toClientRange } from '../keys/read.ts'
 import { describeError } from '../parts/describe-error.ts'
 import { type LoadFailure, useRetry } from '../parts/retry.ts'
 import { hasReason } from '../reason.ts'
-import type { Session, Span } from '../session.ts'
+import type { Session } from '../session.ts'
 
 /** The minimum time between two updates, in milliseconds. */
 const REFRESH_MS = 1000

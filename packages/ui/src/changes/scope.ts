@@ -1,5 +1,4 @@
-import { formatKey, prefixEnd, type Raw, toBytes } from '../keys/raw.ts'
-import type { Session, Span } from '../session.ts'
+import { formatKey, prefixEnd, type Raw, type Span, toBytes } from '../keys/raw.ts'
 
 /** One key, or all keys with a prefix. */
 export type Scope = { readonly key: Raw } | { readonly prefix: Raw }
@@ -57,6 +56,9 @@ export function covers(spans: readonly Span[], keys: Scope): boolean {
  * Reports whether to offer a rollback. It needs both permissions for the whole range. Restoring all
  * keys would also affect every other app, so that is left to the CLI.
  */
-export function mayRestore({ readable, writable }: Session, keys: Scope): boolean {
+export function mayRestore(
+  { readable, writable }: Record<'readable' | 'writable', readonly Span[]>,
+  keys: Scope,
+): boolean {
   return !isEverything(keys) && covers(readable, keys) && covers(writable, keys)
 }

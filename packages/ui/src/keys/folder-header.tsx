@@ -10,10 +10,18 @@ import { Icon } from '../parts/icon.tsx'
 import { Badge } from '../parts/layout.tsx'
 import { Menu } from '../parts/menu.tsx'
 import { hrefOf, navigate } from '../router.ts'
-import { clusterName, type Session, type Span } from '../session.ts'
+import { clusterName, type Session } from '../session.ts'
 import { Heading } from './heading.tsx'
 import { parseItems } from './item.ts'
-import { formatKey, formatKeyCount, prefixEnd, type Raw, shortName, toBytes } from './raw.ts'
+import {
+  formatKey,
+  formatKeyCount,
+  prefixEnd,
+  type Raw,
+  type Span,
+  shortName,
+  toBytes,
+} from './raw.ts'
 import { countKeys } from './read.ts'
 import { exportKeys, type ImportChange, importKeys, planImport } from './transfer.ts'
 

@@ -1,8 +1,8 @@
 /** The model of the key table: one page of a folder or a search, kept up to date by a watch. */
 import type { Change, ReadOptions } from '@quorate/client'
-import type { Session, Span } from '../session.ts'
+import type { Session } from '../session.ts'
 import { type Origin, readOrigins } from './origins.ts'
-import { formatKey, prefixEnd, type Raw, toBytes, toRaw } from './raw.ts'
+import { formatKey, prefixEnd, type Raw, type Span, toBytes, toRaw } from './raw.ts'
 import { countKeys, follow, QUORUM_WAIT_MS, readKeys } from './read.ts'
 import { type Summary, summarize } from './summary.ts'
 

@@ -4,6 +4,12 @@
  */
 export type Raw = string
 
+/** A half-open key range. A null `to` means that it has no upper bound. */
+export interface Span {
+  readonly from: Raw
+  readonly to: Raw | null
+}
+
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 export function toRaw(bytes: Uint8Array): Raw {

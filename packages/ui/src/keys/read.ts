@@ -1,7 +1,7 @@
 /** Reads and watches keys, limited to the ranges that the user may read. */
 import type { Change, Entry, ReadOptions, WatchOptions } from '@quorate/client'
-import type { Session, Span } from '../session.ts'
-import { type Raw, toBytes, toRaw } from './raw.ts'
+import type { Session } from '../session.ts'
+import { type Raw, type Span, toBytes, toRaw } from './raw.ts'
 
 /** If a linearizable read takes longer than this, pages show one member's data in the meantime. */
 export const QUORUM_WAIT_MS = 2000
