@@ -17,8 +17,11 @@ export function createApp(q: Client, dashboardUrl?: string) {
 
   app.get('/', async (c) => {
     const { sale, discount } = await config.get()
-    const isLocal = ['localhost', '127.0.0.1'].includes(new URL(c.req.url).hostname)
-    return c.html(page(sale ? discount : 0, isLocal ? dashboardUrl : undefined))
+    const { hostname } = new URL(c.req.url)
+    const isLocal = ['localhost', '127.0.0.1'].includes(hostname)
+    // The dashboard rejects links from another site, so the link must use this page's hostname.
+    const link = isLocal ? dashboardUrl?.replace('127.0.0.1', hostname) : undefined
+    return c.html(page(sale ? discount : 0, link))
   })
 
   return app
