@@ -79,7 +79,7 @@ function Revisions({ session, keys, limit = 25, compact = false }: TimelineProps
       {compactRevision === 0n && empty}
       {groupByDay(recent).map(([day, group]) => (
         <section key={day}>
-          <h2>{day}</h2>
+          <h2 class="day">{day}</h2>
           <div class="card">{group.map(toRow)}</div>
         </section>
       ))}

@@ -21,8 +21,10 @@ export function findProblems(polls: readonly ClusterInfo[]): readonly Problem[] 
   )
   const reporting = (text: string) =>
     members.filter(({ status }) => status?.errors.some((error) => error.includes(text)))
-  const subject = (some: typeof members) =>
-    `${some.map(({ name }) => name).join(', ')} ${some.length === 1 ? 'is' : 'are'}`
+  const subject = (some: typeof members) => {
+    const names = some.map(({ name, region }) => (region === '' ? name : `${name} (${region})`))
+    return `${names.join(', ')} ${some.length === 1 ? 'is' : 'are'}`
+  }
   const voters = (some: typeof members) => some.filter(({ isLearner }) => !isLearner).length
   const problems: Problem[] = []
   const add = (tone: Problem['tone'], title: string, advice: string) =>
