@@ -74,8 +74,10 @@ test('the tutorial works from start to finish', { timeout: 900_000 }, async () =
   const shop = await browser.newPage()
   const expectShop = (words: string) => shop.getByText(words).waitFor(SLOW)
   await expect.poll(async () => (await fetch(url)).status, SLOW).toBe(200)
-  await shop.goto(url)
+  await shop.goto(url.replace('127.0.0.1', 'localhost'))
   await expectShop('Regular prices')
+  // The dashboard would reject a link from another hostname.
+  expect(await shop.getByRole('link').getAttribute('href')).toMatch(/^http:\/\/localhost:/)
 
   const dashboard = await browser.newPage()
   dashboard.setDefaultTimeout(SLOW.timeout)

@@ -12,6 +12,7 @@ import { readItems } from '../files/index.ts'
 import { example } from '../help.ts'
 import { warn } from '../output/terminal.ts'
 import { boundService, defaultDataDir, embedsCluster } from '../project/local.ts'
+import { usageError } from '../ranges.ts'
 import { loadServer } from '../server.ts'
 
 const SEED_TIMEOUT_MS = 60_000
@@ -48,6 +49,7 @@ export function register(program: Command): void {
 
 async function runDev(args: readonly string[], app: readonly string[]): Promise<void> {
   const { seed: file } = readFlags(args)
+  if (file === '-') throw usageError('--seed requires a file, and cannot read stdin')
   // Report a bad file before anything is started.
   if (typeof file === 'string') await readItems(file, undefined)
   if ((app.length > 0 || process.connected) && embedsCluster())

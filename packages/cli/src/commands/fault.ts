@@ -28,7 +28,7 @@ export function register(program: Command): void {
         throw new CommandError(
           `no cluster with one process per member is running in ${dir}`,
           undefined,
-          'Start one with "quorate dev", or pass its --data-dir.',
+          'Start one with "quorate dev", or pass its --data-dir. Embedded clusters do not support faults.',
         )
       })
       const body = await text(response)
