@@ -59,8 +59,7 @@ export function changeMembers(
   const change = parseMemberChange(replica, call.method ?? Method.METHOD_UNSPECIFIED, body, id)
   const respond = (): void => {
     const members = replica.membership.members.map(toEtcdMember)
-    const added =
-      change.kind === 'add' ? { ...toEtcdMember(change.member), name: '', clientUrls: [] } : null
+    const added = change.kind === 'add' ? addedMember(replica.membership, change.member, id) : null
     reply({
       body: encodeMemberChangeResponse({ ...header, raftTerm: replica.term }, members, added),
     })
@@ -70,6 +69,22 @@ export function changeMembers(
     else reply(unknown ? { ...errorResponse(error), unknown } : errorResponse(error))
   }
   replica.changes.add({ id, change, since, deadline, done }, call.retry ?? false)
+}
+
+/**
+ * Returns the member that an applied request added. A replica's ID depends on the membership at the
+ * time of the proposal, so the attempt that was applied may have chosen another ID than `proposed`.
+ */
+function addedMember(
+  { members, removed }: Membership,
+  proposed: MemberInfo,
+  request: RequestId,
+): EtcdMember {
+  const derived = deriveMemberId(request)
+  const isDerived =
+    !proposed.replica || removed.includes(derived) || members.some(({ id }) => id === derived)
+  const id = isDerived ? derived : memberId(firstReplicaId(proposed.region))
+  return { ...toEtcdMember(proposed), id, name: '', clientUrls: [] }
 }
 
 function parseMemberChange(

@@ -3,11 +3,13 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { firstReplicaId, replicaPeerURL } from '../../../src/cluster/replicas.ts'
 import { MAX_PEER_BYTES, MAX_PROBE_INTERVAL_MS } from '../../../src/limits.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
+import { toU64 } from '../../../src/proto/int64.ts'
 import { CONFIG_FORMAT } from '../../../src/version.ts'
 import { callOutcome, requireOk } from '../../harness/call-errors.ts'
 import { Cluster, type ClusterOptions } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import * as requests from '../../harness/requests.ts'
+import { etcd } from '../../proto/generated/etcd.js'
 
 const REGIONS = ['oc', 'enam', 'eeur', 'apac-ne', 'apac-se', 'sam']
 const DAY_MS = 86_400_000
@@ -40,6 +42,22 @@ describe('adding a replica', () => {
     expect(second.object).not.toBe(replica.object)
     expect(second.has('b')).toBe(true)
     expect(callOutcome(() => replica.has('a'))).toBe('14 etcdserver: server stopped')
+  })
+
+  it('reports the same ID to a retry that arrives after the replica was removed', () => {
+    const { c } = withReplicas(0)
+    const add = (request: number, retry: boolean) => {
+      const metadata = { requestId: requests.fixedId(request), retry }
+      const { body } = c.m1.call(requests.memberAdd(replicaPeerURL('oc'), true, metadata))
+      return toU64(etcd.MemberAddResponse.decode(body ?? new Uint8Array(0)).member?.ID)
+    }
+    // The first replica in a region gets the predictable ID, and the second does not.
+    for (const request of [1, 2]) {
+      const id = add(request, false)
+      c.remove(id)
+      expect(add(request, true)).toBe(id)
+    }
+    expect(c.m1.listMembers()).toHaveLength(3)
   })
 
   it('avoids the predictable object after a recovery, which may have lost the record of its use', () => {
