@@ -97,6 +97,8 @@ test.each([
 test('the quorate package includes the CLI', () => {
   expect(run('npx', '--no', 'quorate', 'version')).toContain('quorate')
   expect(run('npx', '--no', 'quorate', 'help', 'init')).toContain('Usage: quorate init')
+  const plugin = "console.log((await import('quorate/vite')).quorate().name)"
+  expect(run('node', '--input-type=module', '-e', plugin)).toBe('quorate\n')
 })
 
 test.each([...TARBALLS, PROVIDER])(
