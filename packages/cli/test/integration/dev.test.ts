@@ -76,7 +76,9 @@ function installIn(project: string): string {
 function build(): string {
   const copy = temporaryDir(onTestFinished)
   const cli = join(copy, 'packages/cli')
-  const cliPaths = ['bin', 'package.json', 'scripts', 'src'].map((name) => `packages/cli/${name}`)
+  const cliPaths = ['bin', 'package.json', 'scripts', 'src', 'template'].map(
+    (name) => `packages/cli/${name}`,
+  )
   for (const path of ['package.json', 'tsconfig.json', 'wrangler.toml', 'scripts', ...cliPaths])
     cpSync(join(root, path), join(copy, path), { recursive: true })
   for (const path of [

@@ -53,6 +53,7 @@ test('import --delete keeps the keys that have a lease', async () => {
   await quorate(['put', 'held/plain', 'x'])
   expect(await quorate(['import', '-', 'held/', '--delete'], {}, '{"a":1}')).toContain('deleted 1')
   expect(await quorate(['ls', 'held/'])).toBe('held/ (2)\n├─ a\n└─ lock\n')
+  await quorate(['lease', 'revoke', lease])
 })
 
 test('history shows escaped messages, and rollback undoes the changes', async () => {
