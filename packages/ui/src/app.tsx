@@ -34,7 +34,6 @@ export function App() {
 function Page({ session, route }: { readonly session: Session; readonly route: Route }) {
   switch (route.page) {
     case 'keys':
-      return <KeysView session={session} />
     case 'key':
       return <KeysView session={session} />
     case 'overview':

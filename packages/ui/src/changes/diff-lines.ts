@@ -1,6 +1,6 @@
 /** Computes a line diff with word-level highlights. */
 import { diffArrays, diffWordsWithSpace } from 'diff'
-import { hex } from '../keys/raw.ts'
+import { decodeText, hex } from '../keys/raw.ts'
 
 export interface Line {
   /** `@` marks a note that stands for unchanged lines. */
@@ -18,7 +18,6 @@ const MAX_INDENT = 20
 /** Long lines are split, so that a line limit also limits the size on the page. */
 const CHUNK = /.{1,240}/gsu
 const INVISIBLE = /(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu
-const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 /** Returns the lines of the diff, or a message that explains why there are none. */
 export function compare(from: Uint8Array | null, to: Uint8Array | null): readonly Line[] | string {
@@ -31,20 +30,12 @@ export function compare(from: Uint8Array | null, to: Uint8Array | null): readonl
   }
   if (values.every((value) => !value?.length)) return 'The value is empty.'
   // Use the most readable format in which the values differ.
-  for (const format of [toPrettyText, toText, toHex]) {
+  for (const format of [toPrettyText, decodeText, toHex]) {
     const [before, after] = values.map((value) => (value === null ? [] : splitLines(format(value))))
     if (before && after && (!from || !to || before.join('\n') !== after.join('\n')))
       return compareLines(before, after)
   }
   return 'The value is unchanged.'
-}
-
-function toText(value: Uint8Array): string | null {
-  try {
-    return value.includes(0) ? null : decoder.decode(value)
-  } catch {
-    return null
-  }
 }
 
 function toHex(value: Uint8Array): string {
@@ -55,7 +46,7 @@ function toHex(value: Uint8Array): string {
 
 /** Indents JSON token by token, because reserializing would round numbers and drop duplicates. */
 function toPrettyText(value: Uint8Array): string | null {
-  const text = toText(value)
+  const text = decodeText(value)
   try {
     JSON.parse(text ?? '')
   } catch {

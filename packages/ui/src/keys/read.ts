@@ -1,5 +1,6 @@
 /** Reads and watches keys, limited to the ranges that the user may read. */
 import type { Change, Entry, ReadOptions, WatchOptions } from '@quorate/client'
+import { covers } from '../changes/scope.ts'
 import type { Session } from '../session.ts'
 import { type Raw, type Span, toBytes, toRaw } from './raw.ts'
 
@@ -24,7 +25,7 @@ export function readableSpans({ readable }: Session, { from, to }: Span): readon
 }
 
 export function mayWrite({ writable }: Session, key: Raw): boolean {
-  return writable.some(({ from, to }) => from <= key && (to === null || key < to))
+  return covers(writable, { key })
 }
 
 export function toClientRange({ from, to }: Span) {
