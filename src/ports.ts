@@ -247,15 +247,17 @@ export interface Host {
   ): void
 }
 
-/** The account that a reservation is charged to. */
+/** The account that a reservation is charged to. base/accounts.ts creates these. */
 export interface Owner {
-  /**
-   * Empty until the caller has proved access to a cluster, because clients can invent cluster
-   * names.
-   */
-  readonly cluster: string
-  /** A user or a network. Compared only within the cluster. */
+  /** The user's cluster, or one of the pools in base/accounts.ts. */
+  readonly pool: string
+  /** A user or a network. Compared only within the pool. */
   readonly principal: string
+  /**
+   * Lets the reservation grow after the rest of its account has used up its share. `keepalive` uses
+   * the account's reserve. `request` is a member's copy of a request that the edge has admitted.
+   */
+  readonly priority?: 'keepalive' | 'request'
 }
 
 /** A number of bytes charged to one owner. It starts empty and can be reused after `release`. */
@@ -291,23 +293,22 @@ export interface Memory {
   readonly spare: number
   /**
    * Opens an empty reservation. If `onEvict` is set, the reservation can be evicted when memory is
-   * short and it has held bytes for STALLED_MS without a `touch`. The reservation is released
-   * before `onEvict` is called.
+   * short: for any caller once it has held bytes for STALLED_MS without a `touch`, and for a much
+   * smaller account at any time. A connection that may be idle (`mayIdle`) never counts as stalled.
+   * The reservation is released before `onEvict` is called.
    *
    * `onEvict` runs while other code is reserving memory, possibly in another request or in the
    * middle of a turn. It must only drop references and set flags. Any I/O has to run from a timer
-   * set by the code that opened the reservation.
+   * or a promise of the code that opened the reservation.
    */
-  open(owner: Owner, onEvict?: () => void): Reservation
+  open(owner: Owner, onEvict?: () => void, mayIdle?: boolean): Reservation
+  /** Evicts all of an account's reservations that have `onEvict`, which ends its connections. */
+  evict(owner: Owner): void
 }
 
 /** The memory budget interface for one incarnation of a member. */
 export interface MemberMemory extends Memory {
-  /**
-   * The {@link Owner.cluster} for the member's reservations. It differs from the name that the edge
-   * uses, which gives the member a separate share. This way, requests that fill the edge's share
-   * can still be admitted by a member in the same isolate.
-   */
+  /** The name of the member's cluster, which is the {@link Owner.pool} of its users. */
   readonly cluster: string
 }
 

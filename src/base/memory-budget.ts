@@ -1,13 +1,15 @@
 /**
  * The memory budget of one isolate. Everything that grows with input holds a reservation in it.
  *
- * Shares are dynamic thresholds (Choudhury and Hahne, 1998): a principal or a cluster may grow only
- * while it holds at most a multiple of what is still free. A lone caller can use most of the
- * budget, competing callers converge to equal shares, and some memory is left for a newcomer.
+ * Each account (accounts.ts) belongs to a pool with a fixed limit. An account may grow only while
+ * it holds at most a multiple of what is free (Choudhury and Hahne's dynamic thresholds, 1998).
+ * A lone caller can use most of the budget, and any smaller account still fits beside it. If a
+ * small account does not fit even so, it evicts reservations of the largest one.
  * The interfaces are in ports.ts.
  */
 
 import type { Clock, MemberMemory, Memory, Owner, Reservation } from '../ports.ts'
+import { isSameAccount, UNVERIFIED_POOL } from './accounts.ts'
 
 type BudgetClock = Pick<Clock, 'now' | 'setTimer'>
 
@@ -27,14 +29,22 @@ export const ABANDONED_MS = 90_000
 /** Reservations up to this size get a larger share, so bulk transfers never block small calls. */
 const SMALL_BYTES = 64 * 1024
 
-/** The most that a principal or a cluster may hold, as a multiple of the free memory. */
-const LARGE_SHARE = { principal: 4, cluster: 8 }
-const SMALL_SHARE = { principal: 8, cluster: 16 }
+/** The most that an account may hold, as a multiple of the free memory. */
+const SHARE = { large: 4, small: 8 }
 /**
- * A larger share for a principal that holds almost nothing. It lets the principal in even if others
- * have used up the cluster's normal share.
+ * Added to the share of a request in a member. Otherwise, requests that fill their account at the
+ * edge would all be rejected by a member in the same isolate.
  */
-const NEWCOMER_SHARE = { principal: 8, cluster: 64 }
+const REQUEST_SHARE = 4
+
+// The next four are fractions of the budget.
+/** The limit of a pool. It leaves memory for others, however many users a cluster creates. */
+const POOL_LIMIT = 7 / 8
+const UNVERIFIED_POOL_LIMIT = 1 / 16
+/** How much an account's keepalives can hold before the rest of the account counts against them. */
+const KEEPALIVE_RESERVE = 1 / 32
+/** An account up to this size may evict the active reservations of one that is twice as large. */
+const SMALL_ACCOUNT = 1 / 16
 
 /**
  * Waiters poll for memory, because one request cannot reliably wake another. The interval doubles
@@ -45,8 +55,8 @@ const LONGEST_POLL_MS = 80
 /** A waiter that has not polled for this long is assumed to be canceled, and loses its priority. */
 const WAITER_LOST_MS = 250
 /**
- * The minimum delay before searching again after an eviction search freed too little memory. Each
- * search is O(n).
+ * The minimum delay before an account searches again after an eviction search freed too little
+ * memory. Each search is O(n).
  */
 const SEARCH_INTERVAL_MS = 100
 
@@ -65,9 +75,17 @@ interface Holder {
   readonly callbacks: WeakRef<Callbacks>
 }
 
-interface ClusterUsage {
+interface PoolUsage {
   bytes: number
-  readonly principals: Map<string, number>
+  /** Keyed by principal. */
+  readonly accounts: Map<string, AccountUsage>
+}
+
+interface AccountUsage {
+  bytes: number
+  /** The part of `bytes` that keepalives hold. */
+  keepAliveBytes: number
+  searchedAt: number
 }
 
 export class MemoryBudget implements Memory {
@@ -90,8 +108,12 @@ export class MemoryBudget implements Memory {
   }
 
   /** Opens an edge reservation. See {@link ABANDONED_MS}. */
-  open(owner: Owner, onEvict?: () => void): Reservation {
-    return this.#edge.open(owner, onEvict)
+  open(owner: Owner, onEvict?: () => void, mayIdle?: boolean): Reservation {
+    return this.#edge.open(owner, onEvict, mayIdle)
+  }
+
+  evict(owner: Owner): void {
+    this.#edge.evict(owner)
   }
 
   /**
@@ -101,7 +123,7 @@ export class MemoryBudget implements Memory {
   forMember(object: string): MemberMemory {
     for (const entry of this.#ledger.entries) if (entry.holder.object === object) entry.release()
     // An object's name is `<cluster>[.<generation>][@<jurisdiction>]/<member>`.
-    const cluster = `${object.split(/[.@/]/, 1)[0]}/members`
+    const [cluster = ''] = object.split(/[.@/]/, 1)
     return Object.assign(this.#createMemory(object), { cluster })
   }
 
@@ -118,10 +140,13 @@ export class MemoryBudget implements Memory {
       get spare() {
         return ledger.spare
       },
-      open(owner, onEvict) {
-        const entry = new Entry(ledger, holder, owner)
+      open(owner, onEvict, mayIdle = false) {
+        const entry = new Entry(ledger, holder, owner, mayIdle)
         if (onEvict !== undefined) callbacks.set(entry, onEvict)
         return entry
+      },
+      evict(owner) {
+        for (const entry of ledger.entries) if (isSameAccount(entry.owner, owner)) entry.evict()
       },
     }
   }
@@ -129,15 +154,39 @@ export class MemoryBudget implements Memory {
 
 class Entry implements Reservation {
   readonly #ledger: Ledger
+  readonly #mayIdle: boolean
   readonly holder: Holder
   readonly owner: Owner
   bytes = 0
   touchedAt = 0
 
-  constructor(ledger: Ledger, holder: Holder, owner: Owner) {
+  constructor(ledger: Ledger, holder: Holder, owner: Owner, mayIdle: boolean) {
     this.#ledger = ledger
+    this.#mayIdle = mayIdle
     this.holder = holder
     this.owner = owner
+  }
+
+  get onEvict(): (() => void) | undefined {
+    return this.holder.callbacks.deref()?.get(this)
+  }
+
+  isStalled(now: number): boolean {
+    return !this.#mayIdle && now - this.touchedAt >= STALLED_MS
+  }
+
+  /** Whether the code that opened the reservation is gone. */
+  isAbandoned(now: number): boolean {
+    const { object, callbacks } = this.holder
+    return object === null ? now - this.touchedAt >= ABANDONED_MS : !callbacks.deref()
+  }
+
+  /** Has no effect on a reservation without `onEvict`. */
+  evict(): void {
+    const { onEvict } = this
+    if (onEvict === undefined) return
+    this.release()
+    onEvict()
   }
 
   tryResize(bytes: number): boolean {
@@ -177,17 +226,16 @@ class Entry implements Reservation {
   }
 }
 
-/** The totals by cluster and principal, and the rules for admission and eviction. */
+/** The totals by pool and account, and the rules for admission and eviction. */
 class Ledger {
   readonly clock: BudgetClock
   /** The reservations that hold any bytes. */
   readonly entries = new Set<Entry>()
   used = 0
   readonly #limit: number
-  readonly #clusters = new Map<string, ClusterUsage>()
+  readonly #pools = new Map<string, PoolUsage>()
   /** The waiter to serve next. Priority goes to the owner that would hold the least memory. */
   #waiter: { readonly entry: Entry; readonly bytes: number; readonly seenAt: number } | null = null
-  #searchedAt = Number.NEGATIVE_INFINITY
   #reclaimedAt = Number.NEGATIVE_INFINITY
 
   constructor(limit: number, clock: BudgetClock) {
@@ -197,7 +245,8 @@ class Ledger {
 
   get spare(): number {
     this.reclaimDiscarded()
-    return Math.max(0, 0.75 * this.#limit - this.used)
+    const loneShare = (POOL_LIMIT * SHARE.large) / (SHARE.large + 1)
+    return Math.max(0, loneShare * this.#limit - this.used)
   }
 
   /** Releases the reservations of discarded members before they crowd out caches. */
@@ -210,15 +259,17 @@ class Ledger {
   }
 
   charge(entry: Entry, bytes: number): void {
-    const { cluster, principal } = entry.owner
+    const { pool: name, principal, priority } = entry.owner
     const added = bytes - entry.bytes
-    const usage = this.#clusters.get(cluster) ?? { bytes: 0, principals: new Map<string, number>() }
-    if (usage.bytes === 0) this.#clusters.set(cluster, usage)
-    const held = (usage.principals.get(principal) ?? 0) + added
-    if (held > 0) usage.principals.set(principal, held)
-    else usage.principals.delete(principal)
-    usage.bytes += added
-    if (usage.bytes === 0) this.#clusters.delete(cluster)
+    const pool = this.#pools.get(name) ?? { bytes: 0, accounts: new Map<string, AccountUsage>() }
+    const account = pool.accounts.get(principal) ?? { bytes: 0, keepAliveBytes: 0, searchedAt: 0 }
+    if (pool.bytes === 0) this.#pools.set(name, pool)
+    if (account.bytes === 0) pool.accounts.set(principal, account)
+    if (priority === 'keepalive') account.keepAliveBytes += added
+    account.bytes += added
+    pool.bytes += added
+    if (account.bytes === 0) pool.accounts.delete(principal)
+    if (pool.bytes === 0) this.#pools.delete(name)
     this.used += added
     entry.bytes = bytes
     if (bytes > 0) this.entries.add(entry)
@@ -239,23 +290,41 @@ class Ledger {
     if (this.#waiter?.entry === entry) this.#waiter = null
   }
 
-  /**
-   * Returns the totals of the entry's cluster and principal if the entry were resized to `bytes`.
-   */
-  #totals({ owner, bytes: before }: Entry, bytes: number): { cluster: number; principal: number } {
-    const usage = this.#clusters.get(owner.cluster)
-    return {
-      cluster: (usage?.bytes ?? 0) + bytes - before,
-      principal: (usage?.principals.get(owner.principal) ?? 0) + bytes - before,
-    }
+  #account({ pool, principal }: Owner): AccountUsage | undefined {
+    return this.#pools.get(pool)?.accounts.get(principal)
+  }
+
+  /** Returns the bytes that would count against the entry's share if it grew to `bytes`. */
+  #held({ owner, bytes: before }: Entry, bytes: number): number {
+    const account = this.#account(owner)
+    const keepAliveBytes = (account?.keepAliveBytes ?? 0) + bytes - before
+    return owner.priority === 'keepalive' && keepAliveBytes <= KEEPALIVE_RESERVE * this.#limit
+      ? keepAliveBytes
+      : (account?.bytes ?? 0) + bytes - before
+  }
+
+  #freeInPool(pool: string): number {
+    const fraction = pool === UNVERIFIED_POOL ? UNVERIFIED_POOL_LIMIT : POOL_LIMIT
+    return fraction * this.#limit - (this.#pools.get(pool)?.bytes ?? 0)
+  }
+
+  /** Whether growing to `bytes` keeps the entry's account within its share of `free` bytes. */
+  #fitsIn(free: number, entry: Entry, bytes: number): boolean {
+    const share =
+      (bytes > SMALL_BYTES ? SHARE.large : SHARE.small) +
+      (entry.owner.priority === 'request' ? REQUEST_SHARE : 0)
+    return this.#held(entry, bytes) <= share * (free - bytes + entry.bytes)
   }
 
   #fits(entry: Entry, bytes: number): boolean {
-    const free = this.#limit - (this.used + bytes - entry.bytes)
-    const { cluster, principal } = this.#totals(entry, bytes)
-    const share =
-      bytes > SMALL_BYTES ? LARGE_SHARE : principal > SMALL_BYTES ? SMALL_SHARE : NEWCOMER_SHARE
-    return principal <= share.principal * free && cluster <= share.cluster * free
+    const free = Math.min(this.#limit - this.used, this.#freeInPool(entry.owner.pool))
+    return this.#fitsIn(free, entry, bytes)
+  }
+
+  /** Whether `other` is in the way of `entry`. If a pool is full, no other pool is in its way. */
+  #competes(entry: Entry, bytes: number, other: Entry): boolean {
+    const { pool } = entry.owner
+    return other.owner.pool === pool || this.#fitsIn(this.#freeInPool(pool), entry, bytes)
   }
 
   /**
@@ -266,34 +335,47 @@ class Ledger {
     const waiter = this.#waiter
     if (waiter === null || waiter.entry === entry) return false
     if (Math.abs(this.clock.now() - waiter.seenAt) > WAITER_LOST_MS) return false
-    const level = waiter.entry.owner.cluster === entry.owner.cluster ? 'principal' : 'cluster'
-    return this.#totals(entry, bytes)[level] >= this.#totals(waiter.entry, waiter.bytes)[level]
+    return (
+      this.#competes(waiter.entry, waiter.bytes, entry) &&
+      this.#held(entry, bytes) >= this.#held(waiter.entry, waiter.bytes)
+    )
+  }
+
+  /** Evicts other reservations until `entry` fits, and returns whether it does. */
+  #evictFor(entry: Entry, bytes: number): boolean {
+    const now = this.clock.now()
+    const account = this.#account(entry.owner)
+    if (account && Math.abs(now - account.searchedAt) < SEARCH_INTERVAL_MS) return false
+    for (const other of this.#evictionOrder(entry, bytes, now)) {
+      if (this.#fits(entry, bytes)) return true
+      if (this.#competes(entry, bytes, other)) other.evict()
+    }
+    if (this.#fits(entry, bytes)) return true
+    if (account) account.searchedAt = now
+    return false
   }
 
   /**
-   * Reclaims abandoned reservations, then evicts stalled ones, oldest first, until `entry` fits.
+   * Reclaims abandoned reservations, and returns those that `entry` may evict: first the stalled
+   * ones, oldest first, and then the active ones of much larger accounts, largest first.
    */
-  #evictFor(entry: Entry, bytes: number): boolean {
-    const now = this.clock.now()
-    if (Math.abs(now - this.#searchedAt) < SEARCH_INTERVAL_MS) return false
-    const stalled: { readonly other: Entry; readonly onEvict: () => void }[] = []
+  #evictionOrder(entry: Entry, bytes: number, now: number): Entry[] {
+    const held = this.#held(entry, bytes)
+    const isSmall = held <= SMALL_ACCOUNT * this.#limit
+    const sizeOf = ({ owner }: Entry): number => this.#account(owner)?.bytes ?? 0
+    const isMuchLarger = (other: Entry): boolean =>
+      sizeOf(other) > Math.max(2 * held, SMALL_BYTES) && !isSameAccount(other.owner, entry.owner)
+    const stalled: Entry[] = []
+    const active: Entry[] = []
     for (const other of this.entries) {
-      const idleMs = now - other.touchedAt
-      if (other === entry || idleMs < STALLED_MS) continue
-      const callbacks = other.holder.callbacks.deref()
-      const onEvict = callbacks?.get(other)
-      if (onEvict !== undefined) stalled.push({ other, onEvict })
-      else if (other.holder.object === null ? idleMs >= ABANDONED_MS : callbacks === undefined)
-        other.release()
+      if (other === entry) continue
+      if (other.onEvict === undefined) {
+        if (other.isAbandoned(now)) other.release()
+      } else if (other.isStalled(now) || other.isAbandoned(now)) stalled.push(other)
+      else if (isSmall && isMuchLarger(other)) active.push(other)
     }
-    stalled.sort((a, b) => a.other.touchedAt - b.other.touchedAt)
-    for (const { other, onEvict } of stalled) {
-      if (this.#fits(entry, bytes)) return true
-      other.release()
-      onEvict()
-    }
-    if (this.#fits(entry, bytes)) return true
-    this.#searchedAt = now
-    return false
+    stalled.sort((a, b) => a.touchedAt - b.touchedAt)
+    active.sort((a, b) => sizeOf(b) - sizeOf(a) || b.bytes - a.bytes)
+    return [...stalled, ...active]
   }
 }

@@ -16,9 +16,14 @@ export function objectPrefix(cluster: string, generation: number): string {
   return generation === 0 ? cluster : `${cluster}.${generation}`
 }
 
+/** Returns the cluster name in a prefix from {@link objectPrefix}. */
+export function clusterOfPrefix(prefix: string): string {
+  return prefix.split('.', 1)[0] ?? ''
+}
+
 /** Reports whether a prefix from {@link objectPrefix} belongs to the default cluster. */
 export function isDefaultPrefix(prefix: string): boolean {
-  return prefix.split('.')[0] === DEFAULT_CLUSTER
+  return clusterOfPrefix(prefix) === DEFAULT_CLUSTER
 }
 
 /**

@@ -198,10 +198,8 @@ export class QuorateMember extends DurableObject<MemberEnv> {
     const credentials = JSON.parse(readHeader('quorate-identity') ?? '{}') as NonNullable<
       WatchOptions['credentials']
     >
-    const holder =
-      network === null
-        ? { user: member.replica?.access.principalOf(credentials) ?? '' }
-        : { network }
+    const user = member.replica?.access.userToCharge(credentials) ?? ''
+    const holder = user === '' && network !== null ? { network } : { user }
     const lacksLeader = options.has('leader') && member.replica?.mayHaveLeader === false
     const rejection =
       member.watchRejection ??

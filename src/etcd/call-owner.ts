@@ -1,17 +1,20 @@
+import { ANONYMOUS_POOL } from '../base/accounts.ts'
 import type { Owner } from '../ports.ts'
 import { quorate } from '../proto/generated/member.js'
 
 const { Method } = quorate.member
-
-const KEEPALIVES = '\nkeepalives'
+type Call = quorate.member.ICall
 
 /**
- * Returns the memory account to charge for a call made by `owner`. Keepalives are charged to a
- * separate account. This way, a client can still renew its leases after the client or its cluster
- * has used up its share of memory.
+ * Returns the owner to charge for a call by `owner`. A keepalive uses the account's reserve, so a
+ * client can still renew its leases after it has used up its share of memory.
  */
-export function callOwner(owner: Owner, method: quorate.member.ICall['method']): Owner {
+export function callOwner(owner: Owner, method: Call['method']): Owner {
   const isKeepAlive = method === Method.LEASE_KEEP_ALIVE || method === Method.LEASE_KEEP_ALIVES
-  if (!isKeepAlive || owner.cluster.endsWith(KEEPALIVES)) return owner
-  return { cluster: owner.cluster + KEEPALIVES, principal: owner.principal }
+  return isKeepAlive ? { ...owner, priority: 'keepalive' } : owner
+}
+
+/** Returns the account that the edge has named in a call. */
+export function accountOf({ accountPool, accountPrincipal }: Call): Owner {
+  return { pool: accountPool ?? ANONYMOUS_POOL, principal: accountPrincipal ?? '' }
 }

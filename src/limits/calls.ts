@@ -39,8 +39,8 @@ export const MIN_REVISION_WAIT_MS = 5000
 export const MAX_APPLY_LAG = 5000
 
 /**
- * The maximum number of lease requests on one member that are waiting for the leader. Half of it
- * is reserved for keepalives. If exceeded: `tooManyRequests`.
+ * The maximum number of lease requests on one member that are waiting for the leader. Each is
+ * charged to its caller's share of memory. If exceeded: `tooManyRequests`.
  */
 export const MAX_WAITING_CALLS = 10_000
 

@@ -15,7 +15,7 @@ export const MEMORY_BUDGET_BYTES = 80 * MiB
 export const SELF_HOSTED_MEMORY_BUDGET_BYTES = 256 * MiB
 
 /** The smallest valid `QUORATE_MEMORY_BUDGET_BYTES`. It is large enough for a restore. */
-export const MIN_MEMORY_BUDGET_BYTES = 48 * MiB
+export const MIN_MEMORY_BUDGET_BYTES = 56 * MiB
 
 /** The memory charged for a pending call in addition to its request. */
 export const CALL_OVERHEAD_BYTES = 8 * KiB

@@ -305,8 +305,7 @@ export class Member {
     // Use `bind`, because a closure would keep the whole batch in memory until its last call ends.
     const handleAll = (): void => {
       batch.forEach((call, i) => {
-        const user = this.replica?.access.principalOf(call) ?? ''
-        const open = this.#openCalls.add(call, user, reply.bind(null, i))
+        const open = this.#openCalls.add(call, reply.bind(null, i))
         if (working !== undefined) open.working = working.bind(null, i)
         if (queued !== undefined) open.queued = queued.bind(null, i)
         this.#call(call, open)

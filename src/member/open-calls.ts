@@ -1,6 +1,6 @@
 import { Errors, type EtcdError } from '../errors.ts'
-import { callOwner } from '../etcd/call-owner.ts'
-import type { MemberMemory, Owner } from '../ports.ts'
+import { accountOf, callOwner } from '../etcd/call-owner.ts'
+import type { Memory, Owner } from '../ports.ts'
 import type { IncomingCall } from './api/call-meter.ts'
 import { type CallResponse, errorResponse, type Reply, responseSize } from './turn/reply.ts'
 import type { Turn } from './turn/turn.ts'
@@ -16,25 +16,21 @@ interface PendingCall {
  */
 export class OpenCalls {
   readonly #turn: Pick<Turn, 'reply'>
-  readonly #memory: MemberMemory
+  readonly #memory: Memory
   readonly #open = new Set<PendingCall>()
 
-  constructor(turn: Pick<Turn, 'reply'>, memory: MemberMemory) {
+  constructor(turn: Pick<Turn, 'reply'>, memory: Memory) {
     this.#turn = turn
     this.#memory = memory
   }
 
   /**
-   * Opens a reservation for a call by `user`, and returns the function that responds to the call.
+   * Opens a reservation for a call, and returns the function that responds to the call.
    * Only the first response counts. It is passed to `send` after the turn.
    */
-  add(
-    call: IncomingCall,
-    user: string,
-    send: (response: CallResponse, owner: Owner) => void,
-  ): Reply {
-    const owner = callOwner({ cluster: this.#memory.cluster, principal: user }, call.method)
-    const reservation = this.#memory.open(owner)
+  add(call: IncomingCall, send: (response: CallResponse, owner: Owner) => void): Reply {
+    const owner = callOwner(accountOf(call), call.method)
+    const reservation = this.#memory.open({ priority: 'request', ...owner })
     const isWrite = (call.requestId?.length ?? 0) > 0
     const reply: Reply = (result) => {
       if (!this.#open.delete(open)) return

@@ -1,14 +1,16 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { UNVERIFIED_POOL } from '../../src/base/accounts.ts'
 import { ABANDONED_MS, MemoryBudget, STALLED_MS } from '../../src/base/memory-budget.ts'
 import type { Memory, Owner, Reservation } from '../../src/ports.ts'
+import fc from '../harness/fast-check.ts'
 
 const KiB = 1024
 const MiB = 1024 * KiB
-const ann = { cluster: 'a', principal: 'ann' }
-const bob = { cluster: 'a', principal: 'bob' }
-const eve = { cluster: 'b', principal: 'eve' }
+const ann = { pool: 'a', principal: 'ann' }
+const bob = { pool: 'a', principal: 'bob' }
+const eve = { pool: 'b', principal: 'eve' }
 
 let budget: MemoryBudget
 beforeEach(() => {
@@ -33,12 +35,12 @@ function fits(owner: Owner, bytes: number): boolean {
 }
 
 describe('shares', () => {
-  test('a lone caller can use four fifths, and gets them back after releasing', () => {
+  test('a lone caller can use 70%, and gets it back after releasing', () => {
     const held = fill(ann, MiB)
-    expect(held).toHaveLength(64)
+    expect(held).toHaveLength(56)
     for (const reservation of held) reservation.release()
     expect(budget.used).toBe(0)
-    expect(fits(ann, 64 * MiB)).toBe(true)
+    expect(fits(ann, 56 * MiB)).toBe(true)
   })
 
   test('a caller that is at its share with large reservations can still make small calls', () => {
@@ -46,15 +48,46 @@ describe('shares', () => {
     expect(fill(ann, 4 * KiB).length).toBeGreaterThan(1000)
   })
 
-  test('many users of one cluster leave memory for a new user and for another cluster', () => {
-    for (let i = 0; i < 20; i++)
-      for (const bytes of [MiB, 64 * KiB, KiB]) fill({ cluster: 'a', principal: `u${i}` }, bytes)
-    expect(fits(bob, 16 * KiB)).toBe(true)
-    expect(fits(eve, 2 * MiB)).toBe(true)
+  test('an account that has used up its share can still renew leases and reach a member', () => {
+    for (const bytes of [MiB, KiB]) fill(ann, bytes)
+    expect(fits(ann, 8 * KiB)).toBe(false)
+    expect(fits({ ...ann, priority: 'request' }, 16 * KiB)).toBe(true)
+    expect(fill({ ...ann, priority: 'keepalive' }, 8 * KiB)).toHaveLength(320)
+  })
+
+  test('unverified callers share a small pool, in which one network leaves room for another', () => {
+    const network = (principal: string) => ({ pool: UNVERIFIED_POOL, principal })
+    for (const bytes of [MiB, KiB]) fill(network('a'), bytes)
+    expect(fits(network('b'), 64 * KiB)).toBe(true)
+    for (let i = 0; i < 1000; i++) fill(network(`n${i}`), KiB)
+    expect(budget.used).toBeLessThanOrEqual(5 * MiB)
+  })
+
+  test('whatever one user and one network hold, in any order, others fit without evicting', () => {
+    const owners = fc.constantFrom<Owner>(
+      ann,
+      { ...ann, priority: 'keepalive' },
+      { ...ann, priority: 'request' },
+      { pool: UNVERIFIED_POOL, principal: 'attacker' },
+    )
+    const sizes = fc.constantFrom(16 * KiB, 64 * KiB, 65 * KiB, MiB, 20 * MiB)
+    fc.assert(
+      fc.property(fc.array(fc.tuple(owners, sizes), { minLength: 4, maxLength: 12 }), (steps) => {
+        const held = steps.flatMap(([owner, bytes]) => fill(owner, bytes))
+        const results = [
+          fits(bob, 2 * MiB),
+          fits(eve, 2 * MiB),
+          fits({ pool: UNVERIFIED_POOL, principal: 'victim' }, 64 * KiB),
+        ]
+        for (const reservation of held) reservation.release()
+        return results.every(Boolean)
+      }),
+      { numRuns: 50 },
+    )
   })
 
   test('any number of principals in one cluster leave memory for another cluster', () => {
-    for (let i = 0; i < 5000; i++) fill({ cluster: 'a', principal: `u${i}` }, 32 * KiB)
+    for (let i = 0; i < 5000; i++) fill({ pool: 'a', principal: `u${i}` }, 32 * KiB)
     expect(fits(eve, 512 * KiB)).toBe(true)
   })
 
@@ -81,7 +114,7 @@ describe('eviction', () => {
   test('evicts the longest stalled readers, only under pressure and only as many as needed', () => {
     const evicted: number[] = []
     const readers = [0, 1, 2].map((i) => budget.open(ann, () => evicted.push(i)))
-    for (const reader of readers) reader.resize(20 * MiB)
+    for (const reader of readers) reader.resize(18 * MiB)
     vi.advanceTimersByTime(1000)
     readers[0]?.touch()
     expect(fits(bob, 30 * MiB)).toBe(false)
@@ -89,11 +122,49 @@ describe('eviction', () => {
     readers[1]?.touch()
     expect(fits(bob, MiB)).toBe(true)
     expect(evicted).toEqual([])
-    expect(fits(bob, 30 * MiB)).toBe(true)
+    expect(fits(bob, 25 * MiB)).toBe(true)
     expect(evicted).toEqual([2])
-    expect(fits(bob, 60 * MiB)).toBe(false)
+    expect(fits(bob, 50 * MiB)).toBe(false)
     expect(evicted).toEqual([2, 0])
-    expect(budget.used).toBe(20 * MiB)
+    expect(budget.used).toBe(18 * MiB)
+  })
+
+  /** Opens `count` connections of 1 MiB, regardless of the share. Returns how many are open. */
+  function connect(owner: Owner, count: number): () => number {
+    let open = count
+    for (let i = 0; i < count; i++) budget.open(owner, () => open--, true).resize(MiB)
+    return () => open
+  }
+
+  test('a small account evicts as much as it needs from the largest one, even if active', () => {
+    const [largest, other] = [connect(ann, 50), connect({ ...ann, principal: 'cat' }, 20)]
+    // The failed search of one account does not hold back the next.
+    expect(fits(ann, MiB)).toBe(false)
+    expect(fits(bob, 2 * MiB)).toBe(true)
+    expect([largest(), other()]).toEqual([47, 20])
+  })
+
+  test('a large account evicts no active or idle connection', () => {
+    const open = connect(ann, 70)
+    vi.advanceTimersByTime(2 * STALLED_MS)
+    expect(fits(bob, 10 * MiB)).toBe(false)
+    expect(open()).toBe(70)
+  })
+
+  test('a caller whose pool is full evicts nothing from other pools', () => {
+    const open = connect(ann, 50)
+    const stranger = { pool: UNVERIFIED_POOL, principal: 'a' }
+    fill(stranger, KiB)
+    vi.advanceTimersByTime(1000)
+    expect(fits(stranger, KiB)).toBe(false)
+    expect(open()).toBe(50)
+  })
+
+  test("evict ends one account's connections, including its keepalives", () => {
+    const owners = [ann, { ...ann, priority: 'keepalive' as const }, bob, { ...ann, pool: 'b' }]
+    const open = owners.map((owner) => connect(owner, 1))
+    budget.evict(ann)
+    expect(open.map((count) => count())).toEqual([0, 0, 1, 1])
   })
 
   test('reclaims what a canceled request left behind, but not reservations that are still in use', () => {
@@ -108,7 +179,7 @@ describe('eviction', () => {
 
   test('an idle member keeps its reservations until its next incarnation starts', () => {
     const memory = budget.forMember('a.2/m1')
-    expect(memory.cluster).toBe('a/members')
+    expect(memory.cluster).toBe('a')
     budget.forMember('a.2/m2').open(bob).resize(KiB)
     fill(ann, MiB, memory)
     vi.advanceTimersByTime(10 * ABANDONED_MS)
@@ -119,7 +190,7 @@ describe('eviction', () => {
   })
 
   test.each([
-    ['for a caller', () => fits(ann, 60 * MiB)],
+    ['for a caller', () => fits(ann, 55 * MiB)],
     ['for optional uses', () => budget.spare > 50 * MiB],
   ])('reclaims what a garbage-collected member held: %s', async (_, isReclaimed) => {
     const startMember = (): void => {
@@ -152,9 +223,9 @@ describe('waiting', () => {
   test('a waiter of a full cluster does not block another cluster', async () => {
     fill(ann, MiB)
     fill(bob, MiB)
-    const waiter = budget.open({ cluster: 'a', principal: 'cat' })
-    const waiting = waiter.waitResize(MiB, Date.now() + 1000)
-    expect(fits(eve, 2 * MiB)).toBe(true)
+    const waiter = budget.open({ pool: 'a', principal: 'cat' })
+    const waiting = waiter.waitResize(3 * MiB, Date.now() + 1000)
+    expect(fits(eve, 4 * MiB)).toBe(true)
     await vi.advanceTimersByTimeAsync(1000)
     expect(await waiting).toBe(false)
   })

@@ -1,4 +1,5 @@
 /** A handle that lets a test call one member, inject faults into it and inspect its state. */
+import { ANONYMOUS_OWNER } from '../../src/base/accounts.ts'
 import { CALL_OVERHEAD_BYTES } from '../../src/limits.ts'
 import type { Member, WatchOptions } from '../../src/member/index.ts'
 import type { Replica } from '../../src/member/replica/replica.ts'
@@ -269,8 +270,9 @@ export class ClusterMember {
    */
   fillMemory(): () => void {
     const { memory } = this.instance
-    const reservation = memory.open({ cluster: memory.cluster, principal: 'others' })
-    reservation.resize(Math.ceil(0.89 * memory.limit))
+    const reservation = memory.open({ ...ANONYMOUS_OWNER, principal: 'others' })
+    // The anonymous pool has 7/8 of the budget. This leaves 1% of the budget in it.
+    reservation.resize((7 / 8 - 1 / 100) * memory.limit)
     return () => reservation.release()
   }
 

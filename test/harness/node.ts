@@ -1,9 +1,9 @@
 /** A simulated Durable Object: its storage, clock and alarm, and the member that runs in it. */
 
+import { MEMBERS_OWNER } from '../../src/base/accounts.ts'
 import { MemoryBudget } from '../../src/base/memory-budget.ts'
 import { LEASE_CLOCK_STEP_MS, MEMORY_BUDGET_BYTES } from '../../src/limits.ts'
 import { RESTART_REASON } from '../../src/member/api/status.ts'
-import { MEMBER_PRINCIPAL } from '../../src/member/replica/working-memory.ts'
 import {
   type ClientSocket,
   type Host,
@@ -389,7 +389,7 @@ export class SimNode {
     const own: Reservation[] = []
     memory.open = (owner, onEvict) => {
       const reservation = open(owner, onEvict)
-      if (owner.principal === MEMBER_PRINCIPAL) own.push(reservation)
+      if (owner === MEMBERS_OWNER) own.push(reservation)
       return reservation
     }
     this.callerBytes = () => own.reduce((used, { bytes }) => used - bytes, memory.used)

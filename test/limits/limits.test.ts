@@ -182,7 +182,7 @@ describe('limit boundaries', () => {
     }
   })
 
-  it("MEMORY_BUDGET_BYTES: one network's bodies get four fifths, and free them when they end", async () => {
+  it("MEMORY_BUDGET_BYTES: one network's bodies get 70%, and free them when they end", async () => {
     const env = { QUORATE_OPEN: 'true' }
     const { app } = edge()
     const chunk = 64 * KiB
@@ -213,7 +213,7 @@ describe('limit boundaries', () => {
     vi.useFakeTimers()
     onTestFinished(() => void vi.useRealTimers())
     const settled = () => vi.advanceTimersByTimeAsync(100)
-    const pending = Array.from({ length: (0.8 * limits.MEMORY_BUDGET_BYTES) / MiB }, (_, i) =>
+    const pending = Array.from({ length: (0.7 * limits.MEMORY_BUDGET_BYTES) / MiB }, (_, i) =>
       open(`2001:db8::${i}`),
     )
     await settled()

@@ -29,7 +29,7 @@ export type Credentials = Pick<quorate.member.ICall, 'token' | 'verified' | 'aut
 const STAGGER_MS = 5000
 /** How long to wait before proposing a token renewal again. */
 const RENEW_RETRY_MS = 5000
-/** The maximum size of each of the two token caches. */
+/** The maximum number of tokens whose last renewal is remembered. */
 const MAX_CACHED_TOKENS = 1000
 
 export interface AccessHost {
@@ -50,8 +50,6 @@ export class Access {
   readonly #host: AccessHost
   /** When each token's renewal was last proposed, keyed by the token's log index. */
   readonly #renewals = new Map<number, number>()
-  /** The user of each recently seen token. */
-  readonly #principals = new Map<string, string>()
   /** The lifetime of a simple token, in milliseconds. */
   readonly tokenTtlMs: number
   /** Shortens STAGGER_MS and RENEW_RETRY_MS for a short TTL, so that tokens are renewed in time. */
@@ -136,19 +134,14 @@ export class Access {
   }
 
   /**
-   * Returns the user to charge for a call, or the empty string. The result is cached because
-   * looking up a token reads a row. It may therefore be stale and must not be used to grant access.
-   * This method is safe to call outside a turn.
+   * Returns the user to charge for a watch stream, or the empty string. It checks less than
+   * `identify`, so it must not be used to grant access. It is safe to call outside a turn.
    */
-  principalOf({ token, verified }: Credentials): string {
-    const { auth } = this.#host.store
+  userToCharge({ token, verified }: Credentials): string {
+    const { auth, restoring } = this.#host.store
     if (verified) return verified.user ?? ''
-    if (!token || this.#host.store.restoring || !auth.enabled) return ''
-    const user = this.#principals.get(token) ?? auth.token(token, this.#host.now())?.user
-    if (user === undefined) return ''
-    if (this.#principals.size >= MAX_CACHED_TOKENS) this.#principals.clear()
-    this.#principals.set(token, user)
-    return user
+    if (!token || restoring || !auth.enabled) return ''
+    return auth.token(token, this.#host.now())?.user ?? ''
   }
 
   #renew(use: ValidToken, now: number): void {

@@ -3,7 +3,12 @@
  * member's call queues and limit each user to a share of them.
  */
 import { Errors } from '../../errors.ts'
-import { CALL_OVERHEAD_BYTES, MAX_ROLLBACK_BYTES, REQUEST_WINDOW_ENTRIES } from '../../limits.ts'
+import {
+  CALL_OVERHEAD_BYTES,
+  MAX_ROLLBACK_BYTES,
+  MAX_WAITING_CALLS,
+  REQUEST_WINDOW_ENTRIES,
+} from '../../limits.ts'
 import type { TxnRequest } from '../../mvcc/index.ts'
 import type { Memory } from '../../ports.ts'
 import type { CallResponse } from '../turn/reply.ts'
@@ -38,6 +43,14 @@ export function reserveOperations(call: IncomingCall, txn: TxnRequest): void {
  */
 export function reserveRollback(call: IncomingCall): void {
   reserveMore(call, 2 * MAX_ROLLBACK_BYTES)
+}
+
+/**
+ * Reserves memory for `count` requests to the leader about leases. Throws if it does not fit. The
+ * charge scales with the budget, so that no more than MAX_WAITING_CALLS of them are waiting.
+ */
+export function reserveLeaseRequests(call: IncomingCall, count: number, { limit }: Memory): void {
+  reserveMore(call, count * Math.ceil(limit / MAX_WAITING_CALLS))
 }
 
 function reserveMore({ reservation }: IncomingCall, bytes: number): void {

@@ -2,6 +2,7 @@
 
 import { ANONYMOUS_PRINCIPAL, AuthResult, type Principal } from '../../auth/index.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
+import { accountOf } from '../../etcd/call-owner.ts'
 import * as convert from '../../etcd/convert.ts'
 import { decodeRollback } from '../../etcd/history.ts'
 import { MAX_APPLY_LAG, MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
@@ -88,7 +89,7 @@ export class CallDispatcher {
     this.#authCalls = new AuthCalls(replica, ports, context)
     this.#maintenance = new Maintenance(replica, context)
     this.#clusterCalls = new ClusterCalls(replica, ports, context)
-    this.#leaseCalls = new LeaseCalls(replica, ports.clock, context)
+    this.#leaseCalls = new LeaseCalls(replica, ports, context)
     this.#statusCalls = new StatusCalls(replica, ports, context)
     this.#settleCalls = new SettleCalls(replica, context)
     this.#writeResponses = new WriteResponses(
@@ -188,13 +189,8 @@ export class CallDispatcher {
     const rule = methodRule(method)
     if (rule?.withoutState !== true) this.#requireState()
     const call = this.#scoped(incoming)
-    if (rule === undefined) {
-      reply({
-        code: Code.Unimplemented,
-        message: 'quorate: this member does not support the method',
-      })
-      return
-    }
+    if (rule === undefined)
+      throw new EtcdError(Code.Unimplemented, 'quorate: this member does not support the method')
     if (rule.access === 'root') access.requireRoot(call)
     else if (rule.access === 'user') access.requireUser(call)
     const body = call.body ?? EMPTY
@@ -327,7 +323,8 @@ export class CallDispatcher {
       return
     }
     const isDuplicate = recent !== null || replica.writes.get(id) !== undefined
-    if (!replica.writeRate.tryAdmit(request, isDuplicate)) {
+    const owner = accountOf(call)
+    if (!replica.writeRate.tryAdmit(request, owner.principal, isDuplicate)) {
       // An earlier attempt may be in an entry that this member has not applied yet.
       if (call.retry && !isConfirmed && !isDuplicate)
         confirm((error) => reply({ ...error, unknown: true }))
@@ -341,6 +338,7 @@ export class CallDispatcher {
       method,
       body,
       principal,
+      owner,
       ...(call.waits ? { waits: call.waits } : {}),
       request,
       time: this.#clock.now(),
@@ -408,7 +406,7 @@ export class CallDispatcher {
       fail: (error) => reply(errorResponse(error)),
       deadline: this.#deadline(call),
       queued: reply.queued,
-      user: this.#replica.access.principalOf(call),
+      owner: accountOf(call),
     })
   }
 }

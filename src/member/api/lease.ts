@@ -4,13 +4,14 @@ import { invariant } from '../../base/invariant.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
 import * as convert from '../../etcd/convert.ts'
 import { MAX_LEASE_TTL, MIN_LEASE_TTL } from '../../limits.ts'
-import type { Clock } from '../../ports.ts'
+import type { Clock, Memory } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { decodeMessage } from '../../proto/wire.ts'
 import { type LeaseId, leaseId, revision } from '../../types.ts'
 import type { LeaseResponse } from '../lease/requests.ts'
 import type { Replica } from '../replica/replica.ts'
 import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/reply.ts'
+import { reserveLeaseRequests } from './admission.ts'
 import type { IncomingCall } from './call-meter.ts'
 import type { HandlerContext } from './context.ts'
 
@@ -48,6 +49,7 @@ export function prepareGrant(body: Uint8Array, call: Pick<IncomingCall, 'request
 export class LeaseCalls {
   readonly #replica: Replica
   readonly #clock: Clock
+  readonly #memory: Memory
   readonly #context: Pick<
     HandlerContext,
     'header' | 'deadline' | 'requireState' | 'read' | 'whenMemoryAvailable'
@@ -55,7 +57,7 @@ export class LeaseCalls {
 
   constructor(
     replica: Replica,
-    clock: Clock,
+    { clock, memory }: { readonly clock: Clock; readonly memory: Memory },
     context: Pick<
       HandlerContext,
       'header' | 'deadline' | 'requireState' | 'read' | 'whenMemoryAvailable'
@@ -63,6 +65,7 @@ export class LeaseCalls {
   ) {
     this.#replica = replica
     this.#clock = clock
+    this.#memory = memory
     this.#context = context
   }
 
@@ -71,11 +74,13 @@ export class LeaseCalls {
     const { access } = this.#replica
     switch (method) {
       case Method.LEASE_TIME_TO_LIVE:
+        reserveLeaseRequests(call, 1, this.#memory)
         this.#timeToLive(convert.decodeLeaseTimeToLive(body), call, reply)
         return
       case Method.LEASE_KEEP_ALIVE: {
         const id = convert.decodeLeaseKeepAlive(body)
         access.requireLeases(call, [id], 'write')
+        reserveLeaseRequests(call, 1, this.#memory)
         this.#renew(id, call, reply)
         return
       }
@@ -104,6 +109,7 @@ export class LeaseCalls {
     const { access, counters } = this.#replica
     const ids = requests.map(convert.decodeLeaseKeepAlive)
     access.requireLeases(call, ids, 'write')
+    reserveLeaseRequests(call, ids.length, this.#memory)
     const messages: Uint8Array[] = []
     let pending = ids.length
     const onResponse = (i: number, response: CallResponse): void => {

@@ -1,6 +1,7 @@
 /** Serves key reads, including paged ranges, at the requested consistency level. */
 import { Code, Errors, type EtcdError } from '../../errors.ts'
 import { type CachedCopy, decodeCachedCopy, withCacheStatus } from '../../etcd/cache.ts'
+import { accountOf } from '../../etcd/call-owner.ts'
 import * as convert from '../../etcd/convert.ts'
 import { decodeHistory, encodeHistoryResponse } from '../../etcd/history.ts'
 import { MIN_REVISION_WAIT_MS, PAGE_BYTES, SHORT_PAGE_BYTES } from '../../limits.ts'
@@ -179,7 +180,7 @@ export class ReadCalls {
       deadline: this.#context.deadline(call),
       working: reply.working,
       queued: reply.queued,
-      user: access.principalOf(call),
+      owner: accountOf(call),
       long: request.rangeEnd.length > 0 && !request.countOnly && !isPageable(request),
     })
   }
@@ -190,7 +191,7 @@ export class ReadCalls {
    */
   page(body: Uint8Array, call: Call, reply: Reply): void {
     this.#context.requireState()
-    const { access, store, jobs } = this.#replica
+    const { store, jobs } = this.#replica
     const { request, cursor } = this.#decodeContinuation(body)
     const fail = (error: EtcdError): void =>
       reply(errorResponse(error.code === Code.OutOfRange ? Errors.continuationExpired() : error))
@@ -203,7 +204,7 @@ export class ReadCalls {
         fail,
         deadline: this.#context.deadline(call),
         queued: reply.queued,
-        user: access.principalOf(call),
+        owner: accountOf(call),
         long: true,
         isContinuation: true,
       }),
@@ -279,7 +280,7 @@ export class ReadCalls {
       deadline: this.#context.deadline(call),
       working: reply.working,
       queued: reply.queued,
-      user: access.principalOf(call),
+      owner: accountOf(call),
     })
   }
 

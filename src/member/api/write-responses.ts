@@ -1,5 +1,7 @@
 /** Responds to writes once they have been applied, by this attempt or an earlier one. */
+
 import type { AuthResult } from '../../auth/index.ts'
+import { MEMBERS_OWNER } from '../../base/accounts.ts'
 import { Code, Errors, type EtcdError } from '../../errors.ts'
 import { encodeAuthResponse } from '../../etcd/auth.ts'
 import type { Header } from '../../etcd/convert.ts'
@@ -84,7 +86,7 @@ export class WriteResponses {
         queued: () => {
           for (const r of write.replies) r.queued?.()
         },
-        user: write.principal?.user ?? '',
+        owner: write.owner ?? MEMBERS_OWNER,
       })
     if (request.kind !== 'compaction' || !request.physical) {
       respond()
@@ -146,7 +148,7 @@ export class WriteResponses {
       queued: () => {
         for (const r of write.replies) r.queued?.()
       },
-      user: write.principal?.user ?? '',
+      owner: write.owner ?? MEMBERS_OWNER,
     })
   }
 

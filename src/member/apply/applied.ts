@@ -7,7 +7,13 @@ import type { EntryRequest, StateRequest } from '../storage/log-entry.ts'
  * An applied entry and its result. `id` is the request ID, which a local caller may be waiting for.
  */
 export type Applied = { readonly index: LogIndex; readonly id: RequestId } & (
-  | { readonly kind: 'write'; readonly request: WriteRequest; readonly outcome: ApplyOutcome }
+  | {
+      readonly kind: 'write'
+      readonly request: WriteRequest
+      /** The user in the log entry. Empty if the caller was anonymous. */
+      readonly user: string
+      readonly outcome: ApplyOutcome
+    }
   /** A change to the flags or the cluster list. */
   | { readonly kind: 'state'; readonly request: StateRequest; readonly result: number }
   /**

@@ -264,7 +264,7 @@ export class Applier {
         branches: [],
         ops: [],
       }
-      return { kind: 'write', index, id, request, outcome }
+      return { kind: 'write', index, id, request, user: principal.user, outcome }
     }
     const permission = isContinuation
       ? AuthResult.Ok
@@ -281,7 +281,7 @@ export class Applier {
     if (!step.done) return null
     this.#rows -= 1 + step.rows
     this.#finishes.delete(index)
-    return { kind: 'write', index, id, request, outcome: step.outcome }
+    return { kind: 'write', index, id, request, user: principal.user, outcome: step.outcome }
   }
 }
 

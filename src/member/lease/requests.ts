@@ -1,6 +1,6 @@
 /** Keepalive and time-to-live requests that are waiting for the leader's response. */
 import { Errors, type EtcdError } from '../../errors.ts'
-import { LEASE_RETRY_TICKS, MAX_WAITING_CALLS } from '../../limits.ts'
+import { LEASE_RETRY_TICKS } from '../../limits.ts'
 import type { LeaseId, LogIndex, Revision } from '../../types.ts'
 import { isPastDeadline } from '../turn/caller-deadline.ts'
 
@@ -44,7 +44,7 @@ interface PendingRequest extends LeaseRequest {
   response: LeaseResponse | null
 }
 
-/** A bounded set of this member's pending lease requests. */
+/** This member's pending lease requests. Memory reservations bound them (api/admission.ts). */
 export class LeaseRequests {
   readonly #pending = new Map<number, PendingRequest>()
   readonly #responded = new Set<PendingRequest>()
@@ -60,11 +60,7 @@ export class LeaseRequests {
     return this.#unsent
   }
 
-  /** @throws EtcdError too many requests */
   add(call: LeaseCall): void {
-    // Time-to-live requests must leave capacity for keepalives.
-    const limit = call.renew ? MAX_WAITING_CALLS : MAX_WAITING_CALLS / 2
-    if (this.#pending.size >= limit) throw Errors.tooManyRequests()
     const sequence = ++this.#sequence
     this.#pending.set(sequence, {
       sequence,

@@ -3,11 +3,12 @@
  * its write by request ID, regardless of which member proposed it. Until then, the write may be
  * proposed again, marked as a retry.
  */
+
 import type { Principal } from '../../auth/index.ts'
 import { Errors } from '../../errors.ts'
 import { REPROPOSE_TICKS } from '../../limits.ts'
 import type { Store } from '../../mvcc/index.ts'
-import type { Random } from '../../ports.ts'
+import type { Owner, Random } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
 import { type LogIndex, logIndex, type RequestId } from '../../types.ts'
 import { type EntryRequest, encodeEntry } from '../storage/log-entry.ts'
@@ -25,6 +26,8 @@ export interface PendingWrite {
   readonly body: Uint8Array
   /** The user to record in the log entry. */
   readonly principal: Principal | null
+  /** The account that is charged for the response. Absent for the member's own writes. */
+  readonly owner?: Owner
   readonly request: EntryRequest
   /** The time to record in the log entry. Set for every write that can create a revision. */
   readonly time?: number

@@ -5,7 +5,12 @@
  * Each member has a token bucket that holds one second's worth of writes. It takes a token for each
  * write that it admits, and for each write from another member that it applies. Every bucket thus
  * pays for the writes of the whole cluster, without any messages, rows or timers of its own.
+ *
+ * If the bucket is empty, an account may borrow tokens in proportion to how much less it has
+ * written than the busiest account. The busiest one cannot write until the debt is repaid, so
+ * competing accounts converge to equal rates.
  */
+import { userPrincipal } from '../../base/accounts.ts'
 import type { Clock } from '../../ports.ts'
 import type { ConfState } from '../../raft/index.ts'
 import type { LogIndex } from '../../types.ts'
@@ -18,6 +23,9 @@ interface WriteRateHost {
   readonly log: { lastIndex(): LogIndex }
 }
 
+/** The interval at which each account's count of recent writes is halved, in milliseconds. */
+const HALF_LIFE_MS = 5000
+
 export class WriteRateLimit {
   readonly #host: WriteRateHost
   readonly #clock: Pick<Clock, 'now'>
@@ -27,6 +35,10 @@ export class WriteRateLimit {
   /** Negative if several members have spent the same tokens at once. */
   #tokens: number
   #refilledAt: number
+  /** Each principal's recent writes, and the highest of these counts. */
+  readonly #recent = new Map<string, number>()
+  #busiest = 0
+  #halvedAt: number
 
   /** A `perSecond` of 0 disables the limit. */
   constructor(host: WriteRateHost, clock: Pick<Clock, 'now'>, perSecond: number) {
@@ -36,6 +48,7 @@ export class WriteRateLimit {
     this.#replayEnd = host.log.lastIndex()
     this.#tokens = perSecond
     this.#refilledAt = clock.now()
+    this.#halvedAt = clock.now()
   }
 
   /**
@@ -43,19 +56,29 @@ export class WriteRateLimit {
    * attempt may borrow tokens, so that its caller gets the result. It is not free, because it also
    * writes to the log.
    */
-  tryAdmit(request: EntryRequest, isDuplicate: boolean): boolean {
+  tryAdmit(request: EntryRequest, principal: string, isDuplicate: boolean): boolean {
     if (!this.#appliesTo(request)) return true
     this.#refill()
-    if (this.#tokens - 1 < (isDuplicate ? -this.#maxDebt : 0)) return false
-    this.#tokens--
+    const recent = this.#recent.get(principal) ?? 0
+    const credit = recent < this.#busiest ? 1 - recent / this.#busiest : 0
+    const allowedDebt = this.#maxDebt * Math.max(credit, isDuplicate ? 0.5 : 0)
+    if (this.#tokens - 1 < -allowedDebt) return false
+    this.#charge(principal)
     return true
   }
 
-  /** Charges an applied write that another member has admitted. */
-  onRemoteWrite(request: EntryRequest, index: LogIndex): void {
+  /** Charges an applied write that another member has admitted. `user` is empty if anonymous. */
+  onRemoteWrite(request: EntryRequest, user: string, index: LogIndex): void {
     if (index <= this.#replayEnd || !this.#appliesTo(request)) return
     this.#refill()
+    this.#charge(user === '' ? '' : userPrincipal(user))
+  }
+
+  #charge(principal: string): void {
     this.#tokens = Math.max(-this.#maxDebt, this.#tokens - 1)
+    const recent = (this.#recent.get(principal) ?? 0) + 1
+    this.#recent.set(principal, recent)
+    this.#busiest = Math.max(this.#busiest, recent)
   }
 
   /** The limit covers the same writes as the quota: those that can make the database grow. */
@@ -76,6 +99,15 @@ export class WriteRateLimit {
     const seconds = Math.max(0, now - this.#refilledAt) / 1000
     this.#tokens = Math.min(this.#perSecond, this.#tokens + seconds * this.#perSecond)
     this.#refilledAt = now
+    const halvings = Math.floor(Math.abs(now - this.#halvedAt) / HALF_LIFE_MS)
+    if (halvings === 0) return
+    this.#halvedAt = now
+    const decay = (count: number): number => Math.floor(count / 2 ** halvings)
+    this.#busiest = decay(this.#busiest)
+    for (const [principal, count] of this.#recent) {
+      if (decay(count) > 0) this.#recent.set(principal, decay(count))
+      else this.#recent.delete(principal)
+    }
   }
 }
 

@@ -129,7 +129,8 @@ function completeWrites(
     const write = writes.take(result.id)
     applyMeter.onApplied(result, write?.waits)
     if (write !== undefined) completed.push({ write, applied: result })
-    else if (result.kind === 'write') writeRate.onRemoteWrite(result.request, result.index)
+    else if (result.kind === 'write')
+      writeRate.onRemoteWrite(result.request, result.user, result.index)
   }
   return completed
 }

@@ -2,8 +2,9 @@
  * Charges a member's own memory to the budget. This covers its caches and the buffers that Raft
  * needs to make progress.
  */
+import { MEMBERS_OWNER } from '../../base/accounts.ts'
 import { MEMBER_OVERHEAD_BYTES } from '../../limits.ts'
-import type { MemberMemory, Reservation } from '../../ports.ts'
+import type { Memory, Reservation } from '../../ports.ts'
 import type { Part } from '../turn/part.ts'
 
 interface Cache {
@@ -18,9 +19,6 @@ interface Holder {
   readonly heldBytes: number
 }
 
-/** The principal that is charged for memory used by the member itself rather than by a user. */
-export const MEMBER_PRINCIPAL = '\nmember'
-
 /**
  * Sizes are rounded up to a multiple of this, so that most turns do not need to resize a
  * reservation.
@@ -28,19 +26,18 @@ export const MEMBER_PRINCIPAL = '\nmember'
 const STEP_BYTES = 64 * 1024
 
 export class WorkingMemory implements Part {
-  readonly #memory: MemberMemory
+  readonly #memory: Memory
   readonly #caches: readonly Cache[]
   readonly #holders: readonly Holder[]
   readonly #cached: Reservation
   readonly #held: Reservation
 
-  constructor(memory: MemberMemory, caches: readonly Cache[], holders: readonly Holder[]) {
+  constructor(memory: Memory, caches: readonly Cache[], holders: readonly Holder[]) {
     this.#memory = memory
     this.#caches = caches
     this.#holders = holders
-    const owner = { cluster: memory.cluster, principal: MEMBER_PRINCIPAL }
-    this.#cached = memory.open(owner, () => this.#clearCaches())
-    this.#held = memory.open(owner)
+    this.#cached = memory.open(MEMBERS_OWNER, () => this.#clearCaches())
+    this.#held = memory.open(MEMBERS_OWNER)
   }
 
   flush(): void {

@@ -24,7 +24,7 @@ import {
   WORKING_MS,
 } from '../../limits.ts'
 import type { Job, Pin, Store } from '../../mvcc/index.ts'
-import type { Clock, MemberMemory, Ports, Reservation } from '../../ports.ts'
+import type { Clock, Memory, Owner, Ports, Reservation } from '../../ports.ts'
 import { type Revision, revision } from '../../types.ts'
 import type { BusyReason } from './awake-reason.ts'
 import { isPastDeadline } from './caller-deadline.ts'
@@ -50,8 +50,8 @@ export interface JobRequest<T> {
   readonly working?: (() => void) | undefined
   /** Reports that the job is queued. */
   readonly queued?: (() => void) | undefined
-  /** The user that is charged. Queued jobs start round-robin by user. */
-  readonly user: string
+  /** The account that is charged. Queued jobs start round-robin by principal. */
+  readonly owner: Owner
   /** The job may be long. If many such jobs arrive together, most start in later turns. */
   readonly long?: boolean
   /** The job continues a response, so it starts before the user's other jobs. */
@@ -74,9 +74,9 @@ class Task<T> {
   reportedWorking = false
   hasRun = false
 
-  constructor(request: JobRequest<T>, memory: MemberMemory) {
+  constructor(request: JobRequest<T>, memory: Memory) {
     this.request = request
-    this.reservation = memory.open({ cluster: memory.cluster, principal: request.user })
+    this.reservation = memory.open(request.owner)
   }
 
   /** The size of the result so far. */
@@ -150,7 +150,7 @@ export class Jobs {
   readonly #store: Store
   readonly #clock: Clock
   readonly #turn: (fn: () => void) => void
-  readonly #memory: MemberMemory
+  readonly #memory: Memory
   /** The tasks in progress. At most one is large, and the others have small results so far. */
   #running: AnyTask[] = []
   #large: AnyTask | null = null
@@ -226,7 +226,7 @@ export class Jobs {
    */
   whenMemoryAvailable(
     build: () => void,
-    request: Pick<JobRequest<unknown>, 'fail' | 'deadline' | 'queued' | 'user'>,
+    request: Pick<JobRequest<unknown>, 'fail' | 'deadline' | 'queued' | 'owner'>,
   ): void {
     const step = (): true => {
       task.reservation.release()
@@ -235,7 +235,7 @@ export class Jobs {
     }
     const createJob = (): Job<unknown> => ({ pinRevision: this.#store.revision, bytes: 0, step })
     const task: AnyTask = new Task({ ...request, createJob, done: () => {} }, this.#memory)
-    if (this.#queues.has(request.user) || !task.reservation.tryResize(SLICE_BYTES))
+    if (this.#queues.has(request.owner.principal) || !task.reservation.tryResize(SLICE_BYTES))
       this.#enqueue(task)
     else task.step(SLICE_BYTES, this.maxBytes)
   }
@@ -278,15 +278,15 @@ export class Jobs {
     task.drop()
     this.#limitWait(task)
     task.request.queued?.()
-    const { user, isContinuation } = task.request
-    const queue = this.#queues.get(user) ?? []
+    const { owner, isContinuation } = task.request
+    const queue = this.#queues.get(owner.principal) ?? []
     const before =
       isContinuation === true
         ? queue.findIndex(({ request }) => request.isContinuation !== true)
         : -1
     queue.splice(before < 0 ? queue.length : before, 0, task)
     if (queue[0] === task) this.#isBlocked = false
-    this.#queues.set(user, queue)
+    this.#queues.set(owner.principal, queue)
   }
 
   /** Limits the wait, so that the task fails before its caller times out. */

@@ -3,6 +3,7 @@
  * share of that budget. Watches hold memory for a long time, so they must leave part of the share
  * free for the principal's reads and writes.
  */
+import { ANONYMOUS_POOL, userOfPrincipal } from '../../base/accounts.ts'
 import {
   MAX_WATCH_MESSAGE_BYTES,
   WATCH_BUDGET_DIVISOR,
@@ -15,7 +16,7 @@ import type { MemberMemory, Owner, Reservation } from '../../ports.ts'
  * output is lower, so that existing watches still receive events when the principal can no longer
  * create new ones.
  */
-const MARGIN = { state: 1, output: 0.5 }
+const MARGIN = { state: 3 / 4, output: 1 / 3 }
 
 /** The watch memory of one member. */
 export class WatchMemory {
@@ -64,7 +65,8 @@ export class Charge {
   ) {
     this.#memory = memory
     this.#held = held
-    this.#owner = { cluster: memory.cluster, principal }
+    const pool = userOfPrincipal(principal) === null ? ANONYMOUS_POOL : memory.cluster
+    this.#owner = { pool, principal }
     this.#margin = margin
     this.#reservation = memory.open(
       this.#owner,

@@ -3,6 +3,7 @@
  * incarnation restores each stream from its socket's attachment.
  */
 
+import { userOfPrincipal, userPrincipal } from '../../base/accounts.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import type { Header } from '../../etcd/convert.ts'
 import { type Encoded, encodeWatchHeader, type WatchEncoding } from '../../etcd/watch.ts'
@@ -32,7 +33,7 @@ export interface WatchOptions {
   readonly acks: boolean
   /** The client's credentials, if any. */
   readonly credentials?: Credentials
-  /** The network of a client without credentials, if it is known. */
+  /** The client's network, if it is known. It is charged if the client has no user. */
   readonly network?: string | null
 }
 
@@ -43,7 +44,7 @@ export interface WatchOptions {
 export interface WatchesEnvironment extends ReportsEnvironment {
   readonly access: Pick<
     Access,
-    'admit' | 'isBehind' | 'principalOf' | 'requireWatch' | 'recheckWatch'
+    'admit' | 'isBehind' | 'userToCharge' | 'requireWatch' | 'recheckWatch'
   >
   readonly store: Store
   readonly sql: Sql
@@ -212,7 +213,8 @@ export class Watches implements Part, StreamOwner {
   open(socket: ClientSocket, options: WatchOptions): void {
     const { requireLeader, encoding, acks, credentials = {} } = options
     const { sql, random, access } = this.#env
-    const principal = access.principalOf(credentials) || (options.network ?? '')
+    const user = access.userToCharge(credentials)
+    const principal = user === '' ? (options.network ?? '') : userPrincipal(user)
     const identity = {
       id: random.bytes(8),
       requireLeader,
@@ -314,15 +316,22 @@ export class Watches implements Part, StreamOwner {
     return isScanning || this.#scheduler.hasReady
   }
 
-  /** After an auth change, cancels the watches that their users are no longer permitted to have. */
+  /**
+   * After an auth change, cancels the watches that their users are no longer permitted to have, and
+   * ends the streams of deleted users.
+   */
   #reviewAuth(): void {
     const { store, access } = this.#env
     const { enabled, revision } = store.auth
     if (this.#auth !== null && this.#auth.enabled === enabled && this.#auth.revision === revision)
       return
     this.#auth = { enabled, revision }
-    for (const stream of this.#streams.values())
+    for (const stream of this.#streams.values()) {
       stream.review((key, rangeEnd) => access.recheckWatch(stream.record.user, key, rangeEnd))
+      const { principal, credentials } = stream.record.identity
+      const user = enabled && !access.isBehind(credentials) ? userOfPrincipal(principal) : null
+      if (user !== null && store.auth.user(user) === null) stream.fail(Errors.permissionDenied())
+    }
   }
 
   /** Sends what the turn has queued. */

@@ -1634,6 +1634,12 @@ export namespace quorate {
             /** Call tokenSeen. */
             tokenSeen: boolean;
 
+            /** Call accountPool. */
+            accountPool: string;
+
+            /** Call accountPrincipal. */
+            accountPrincipal: string;
+
             /** Call trace. */
             trace: string;
 
@@ -1717,6 +1723,12 @@ export namespace quorate {
 
                 /** Call tokenSeen */
                 tokenSeen?: (boolean|null);
+
+                /** Call accountPool */
+                accountPool?: (string|null);
+
+                /** Call accountPrincipal */
+                accountPrincipal?: (string|null);
 
                 /** Call trace */
                 trace?: (string|null);

@@ -3737,6 +3737,8 @@ export const quorate = $root.quorate = (() => {
              * @property {boolean|null} [authRequired] Call authRequired
              * @property {string|null} [network] Call network
              * @property {boolean|null} [tokenSeen] Call tokenSeen
+             * @property {string|null} [accountPool] Call accountPool
+             * @property {string|null} [accountPrincipal] Call accountPrincipal
              * @property {string|null} [trace] Call trace
              * @property {boolean|null} [audited] Call audited
              * @property {quorate.member.CallerIdentity.$Properties|null} [onBehalfOf] Call onBehalfOf
@@ -3894,6 +3896,22 @@ export const quorate = $root.quorate = (() => {
             Call.prototype.tokenSeen = false;
 
             /**
+             * Call accountPool.
+             * @member {string} accountPool
+             * @memberof quorate.member.Call
+             * @instance
+             */
+            Call.prototype.accountPool = "";
+
+            /**
+             * Call accountPrincipal.
+             * @member {string} accountPrincipal
+             * @memberof quorate.member.Call
+             * @instance
+             */
+            Call.prototype.accountPrincipal = "";
+
+            /**
              * Call trace.
              * @member {string} trace
              * @memberof quorate.member.Call
@@ -3973,6 +3991,10 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 24, wireType 2 =*/194).string(message.network);
                 if (message.tokenSeen != null && $Object.hasOwnProperty.call(message, "tokenSeen") && message.tokenSeen !== false)
                     writer.uint32(/* id 25, wireType 0 =*/200).bool(message.tokenSeen);
+                if (message.accountPool != null && $Object.hasOwnProperty.call(message, "accountPool") && message.accountPool !== "")
+                    writer.uint32(/* id 26, wireType 2 =*/210).string(message.accountPool);
+                if (message.accountPrincipal != null && $Object.hasOwnProperty.call(message, "accountPrincipal") && message.accountPrincipal !== "")
+                    writer.uint32(/* id 27, wireType 2 =*/218).string(message.accountPrincipal);
                 if (message.trace != null && $Object.hasOwnProperty.call(message, "trace") && message.trace !== "")
                     writer.uint32(/* id 40, wireType 2 =*/322).string(message.trace);
                 if (message.audited != null && $Object.hasOwnProperty.call(message, "audited") && message.audited !== false)
@@ -4163,6 +4185,24 @@ export const quorate = $root.quorate = (() => {
                                 message.tokenSeen = value;
                             else
                                 delete message.tokenSeen;
+                            continue;
+                        }
+                    case 26: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.accountPool = value;
+                            else
+                                delete message.accountPool;
+                            continue;
+                        }
+                    case 27: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.accountPrincipal = value;
+                            else
+                                delete message.accountPrincipal;
                             continue;
                         }
                     case 40: {

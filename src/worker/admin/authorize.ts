@@ -5,6 +5,7 @@
  * on a single cluster also accept that cluster's own root user.
  */
 
+import { ADMIN_OWNER } from '../../base/accounts.ts'
 import { textOf } from '../../base/bytes.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, EtcdError } from '../../errors.ts'
@@ -173,7 +174,8 @@ function hasNoUsers(error: EtcdError): boolean {
 
 /**
  * Reports whether the request has the root password in `Authorization: Basic`. Browsers resend
- * these credentials automatically, so they are ignored in cross-origin requests.
+ * these credentials automatically, so they are ignored in cross-origin requests. If it has, the
+ * request moves to the admin's account.
  */
 export async function presentsRootPassword(
   context: RequestContext,
@@ -182,5 +184,7 @@ export async function presentsRootPassword(
   const header = context.headers.get('authorization') ?? ''
   const sent = /^Basic ([A-Za-z0-9+/=]{1,4096})$/i.exec(header)?.[1]
   if (sent === undefined || isCrossOrigin(context)) return false
-  return checkRootCredential(sent, password, context.network)
+  const isAdmin = await checkRootCredential(sent, password, context.network)
+  if (isAdmin) context.owner = ADMIN_OWNER
+  return isAdmin
 }

@@ -157,7 +157,10 @@ async function backUp(
   if (byClusterAdmin) checkTurnover(isTruncated ? existing.slice(0, -1) : existing, keep, now)
   const snapshot = await pinSnapshot(clientFor(null), { ...options, minRevision: 0 }, true)
   const revision = String(snapshot.revision)
-  const backup = await planBackup(snapshot, { memory, owner: { cluster, principal: 'backups' } })
+  const backup = await planBackup(snapshot, {
+    memory,
+    owner: { pool: cluster, principal: 'backups' },
+  })
   const key = `${cluster}/${backupName(snapshot, now, byClusterAdmin)}`
   await bucket.put(key, () => backup.chunks(FILE_CHUNK_BYTES), backup.databaseBytes + SHA_BYTES)
   const truncated = existing.filter((other) => isTruncated && other === newest)

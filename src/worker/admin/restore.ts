@@ -182,7 +182,7 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
   const work = async (report: ProgressReporter): Promise<Response> => {
     const request = { source, bump, skipHashCheck, report }
     const create = async (pending: ClusterRecord): Promise<InitialState> => {
-      const account = { memory: context.memory, owner: { cluster, principal: 'restore' } }
+      const account = { memory: context.memory, owner: { pool: cluster, principal: 'restore' } }
       const release = await holdMemory(account, RESTORE_MEMORY_BYTES)
       return importSnapshot(new Restore(context, pending), cluster, request).finally(release)
     }

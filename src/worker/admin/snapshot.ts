@@ -2,7 +2,6 @@
 
 import { EtcdError } from '../../errors.ts'
 import { AS_ADMIN } from '../context/context.ts'
-import { memoryOwner } from '../context/memory-owner.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
 import { fileResponse, httpErrorResponse } from '../http/response.ts'
@@ -23,10 +22,7 @@ export async function snapshotFile<E extends JwtEnv & GateEnv>(
     const { QUORATE_ROOT_PASSWORD: password = '' } = context.env
     const isAdmin = password !== '' && (await presentsRootPassword(context, password))
     const options = isAdmin ? AS_ADMIN : await readCallOptions(context)
-    const backup = await openBackup(context.ports.client(context.target, context), options, {
-      memory: context.memory,
-      owner: memoryOwner(context, options),
-    })
+    const backup = await openBackup(context.ports.client(context.target, context), options, context)
     const name = `${context.target.cluster}-${backup.revision}.db`
     return fileResponse(
       withLength(toStream(backup.chunks(FILE_CHUNK_BYTES)), backup.databaseBytes + SHA_BYTES),

@@ -13,15 +13,13 @@ import type {
   MemberClient,
   MemberSocket,
   Target,
+  VerifiedBy,
   VerifiedUser,
   WatchCall,
 } from './contract.ts'
 import type { SharedTimers } from './shared-timers.ts'
 import type { Subrequests } from './subrequests.ts'
 import type { Trace } from './trace.ts'
-
-/** How the edge established the caller's identity. `schedule` is the edge's own cron trigger. */
-export type VerifiedBy = 'jwt' | 'certificate' | 'binding' | 'schedule'
 
 /** The caller's credentials. Both fields are null for an anonymous caller. */
 export interface CallerIdentity {

@@ -15,9 +15,13 @@ export interface Target {
   readonly member: string | null
 }
 
+/** How the edge established the caller's identity. `schedule` is the edge's own cron trigger. */
+export type VerifiedBy = 'jwt' | 'certificate' | 'binding' | 'schedule'
+
 /** A user whose identity the edge has verified. */
 export interface VerifiedUser {
   readonly user: string
+  readonly by?: VerifiedBy
   /**
    * The auth revision when the user logged in. It is 0 if there was no login, as with a
    * certificate.

@@ -1,32 +1,58 @@
 /**
- * Decides who is charged for the memory that a caller uses at the edge. Memory is normally charged
- * to the user, who may hold many tokens. A simple token does not contain a user name, so the edge
- * charges the caller's network until a member's response identifies the user.
+ * Finds a caller's account (base/accounts.ts). A JWT or a binding names its cluster and user. A
+ * simple token or a certificate counts only after a member of the target cluster has accepted it,
+ * because a caller can invent tokens and cluster names. Until then, its network is charged.
  */
-import { MAX_ROUTING_CACHE_ENTRIES } from '../../limits.ts'
+import { ANONYMOUS_POOL, UNVERIFIED_POOL, userOwner } from '../../base/accounts.ts'
+import { clusterOfPrefix } from '../../cluster/names.ts'
+import { MAX_SEEN_TOKENS, TOKEN_TTL_MS } from '../../limits.ts'
 import type { Owner } from '../../ports.ts'
-import type { CallerIdentity, RequestScope } from './context.ts'
+import type { RequestScope } from './context.ts'
+import type { VerifiedUser } from './contract.ts'
 
-/** Maps a cluster and token to a user. Entries may be stale and are not used for authorization. */
-const users = new Map<string, string>()
+/** How often a call asks the member to confirm the user of its credential, in milliseconds. */
+const CONFIRM_INTERVAL_MS = 30_000
 
-/** Returns the owner that is charged for the memory of a caller's calls. */
+interface Credentials {
+  readonly token?: string | null | undefined
+  readonly verified?: VerifiedUser | null | undefined
+}
+
+/**
+ * The user of each credential, and when a member confirmed it. Entries expire, so that a revoked
+ * token cannot keep using its user's account. They are not used for authorization.
+ */
+const users = new Map<string, { readonly owner: Owner; readonly confirmedAt: number }>()
+
+/** Returns the account that is charged for a caller's calls. */
 export function memoryOwner(
   { target, network, authRequired }: Pick<RequestScope, 'target' | 'network' | 'authRequired'>,
-  { token, verified }: CallerIdentity,
+  credentials: Credentials,
 ): Owner {
-  const { cluster } = target
-  const user = verified?.user ?? (token === null ? undefined : userOfToken(cluster, token))
-  if (user !== undefined) return { cluster, principal: `user ${user}` }
-  // An unauthenticated caller could make up cluster names to get a separate share for each name.
-  return { cluster: authRequired ? '' : cluster, principal: network ?? '' }
+  const { verified } = credentials
+  if (verified && verified.by !== 'certificate')
+    return userOwner(clusterOfPrefix(verified.cluster ?? target.cluster), verified.user)
+  const key = credentialKey(target.cluster, credentials)
+  const known = key === null ? undefined : users.get(key)
+  if (known !== undefined && Date.now() - known.confirmedAt < TOKEN_TTL_MS) return known.owner
+  return { pool: authRequired ? UNVERIFIED_POOL : ANONYMOUS_POOL, principal: network ?? '' }
 }
 
-export function userOfToken(cluster: string, token: string): string | undefined {
-  return users.get(`${cluster} ${token}`)
+/** Reports whether a member should be asked for the user of these credentials. */
+export function needsUser(cluster: string, credentials: Credentials): boolean {
+  const key = credentialKey(cluster, credentials)
+  return key !== null && Date.now() - (users.get(key)?.confirmedAt ?? 0) >= CONFIRM_INTERVAL_MS
 }
 
-export function rememberUser(cluster: string, token: string, user: string): void {
-  if (users.size >= MAX_ROUTING_CACHE_ENTRIES) users.clear()
-  users.set(`${cluster} ${token}`, user)
+/** Records that a member of `cluster` has accepted the credentials of `user`. */
+export function rememberUser(cluster: string, credentials: Credentials, user: string): void {
+  const key = credentialKey(cluster, credentials)
+  if (key === null) return
+  if (users.size >= MAX_SEEN_TOKENS) users.clear()
+  users.set(key, { owner: userOwner(cluster, user), confirmedAt: Date.now() })
+}
+
+function credentialKey(cluster: string, { token, verified }: Credentials): string | null {
+  if (token) return `${cluster} token ${token}`
+  return verified?.by === 'certificate' ? `${cluster} certificate ${verified.user}` : null
 }

@@ -2,7 +2,6 @@
 
 import { concat } from '../../base/bytes.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
-import type { Owner } from '../../ports.ts'
 import { PagedJSON, requestFromJSON, writeJSON } from '../../proto/json/protojson.ts'
 import { readBody } from '../http/body.ts'
 import type { RequestContext } from '../http/request-context.ts'
@@ -26,10 +25,6 @@ export const JSON_ENCODING: ResponseEncoding = {
 }
 
 /** Reads the body of a request with one message, and converts it. Rejects with an EtcdError. */
-export async function readRequest(
-  rpc: Rpc,
-  http: RequestContext,
-  owner: Owner,
-): Promise<Uint8Array> {
-  return requestFromJSON(rpc.request, await readBody(http, owner))
+export async function readRequest(rpc: Rpc, http: RequestContext): Promise<Uint8Array> {
+  return requestFromJSON(rpc.request, await readBody(http))
 }

@@ -9,6 +9,7 @@ import { JsonSplitter } from '../../proto/json/documents.ts'
 import { requestFromJSON } from '../../proto/json/protojson.ts'
 import type { RequestScope } from '../context/context.ts'
 import { jsonTooLarge, withBodyTimeout } from '../http/body.ts'
+import { inOwnRequest } from '../service/in-own-request.ts'
 import type { MessageStream, StreamBatch } from '../service/responses.ts'
 import { sizeOfBatch } from '../service/responses.ts'
 
@@ -29,11 +30,16 @@ export class RequestBody implements MessageStream {
   /** The part of the last chunk that has not been parsed, and that chunk's size. */
   #unparsed: Uint8Array = EMPTY
   #chunkBytes = 0
+  #isEvicted = false
 
   constructor(rpc: Rpc, body: ReadableStream<Uint8Array> | null, { memory, owner }: RequestScope) {
     this.#rpc = rpc
     this.#reader = body?.getReader() ?? null
-    this.#reservation = memory.open(owner)
+    const onEvict = inOwnRequest(() => {
+      this.#isEvicted = true
+      this.cancel()
+    })
+    this.#reservation = memory.open(owner, onEvict, true)
   }
 
   /** Throws an EtcdError if the body is invalid, too large, too slow or cut off. */
@@ -100,6 +106,7 @@ export class RequestBody implements MessageStream {
   async #readOnce(): Promise<Uint8Array[] | null> {
     if (this.#unparsed.length === 0) {
       const chunk = await this.#readChunk()
+      if (this.#isEvicted) throw Errors.tooManyRequests()
       // If the body ends in the middle of a document, pass the fragment to the parser, which
       // reports the error.
       if (chunk === null) return this.#documents.waiting === 0 ? null : [this.#documents.takeRest()]

@@ -31,7 +31,7 @@ const SHORT_BODY_BYTES = 1024
 export async function postStream(rpc: Rpc, http: RequestContext<GatewayEnv>): Promise<Response> {
   const caller = await callContext(http)
   const context = { ...caller, owner: callOwner(caller.owner, rpc.member) }
-  const request = rpc.requestStream ? null : await readRequest(rpc, http, context.owner)
+  const request = rpc.requestStream ? null : await readRequest(rpc, http)
   try {
     if (request !== null) {
       checkMessageSize(request)
@@ -41,7 +41,7 @@ export async function postStream(rpc: Rpc, http: RequestContext<GatewayEnv>): Pr
     let { body } = http.request
     if (isShort && isUnary(rpc)) {
       // Most keepalive bodies contain a single request, so the response can skip chunked encoding.
-      const json = await readBody(http, context.owner)
+      const json = await readBody(http)
       const only = onlyDocument(rpc, json)
       if (only !== null)
         return rpcResponse((await unary(rpc, only, context, JSON_ENCODING)).body as BodyInit)

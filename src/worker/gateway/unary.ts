@@ -14,7 +14,7 @@ import { JSON_ENCODING, readRequest } from './json.ts'
 /** Serves one JSON request. Rejects with an EtcdError, which app.ts turns into a response. */
 export async function postUnary(rpc: Rpc, http: RequestContext<GatewayEnv>): Promise<Response> {
   const context = await callContext(http)
-  const request = await readRequest(rpc, http, context.owner)
+  const request = await readRequest(rpc, http)
   const { body, length, onDelivery } = await unary(rpc, request, context, JSON_ENCODING)
   if (body instanceof ReadableStream)
     return rpcResponse(length === null ? body : withLength(body, length))

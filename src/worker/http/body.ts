@@ -1,20 +1,24 @@
 /** Reads a request's body within the size limit, the timeout and the caller's share of memory. */
 
+import { UNVERIFIED_POOL } from '../../base/accounts.ts'
 import { Errors, EtcdError } from '../../errors.ts'
 import { BODY_TIMEOUT_MS, MAX_JSON_BYTES } from '../../limits.ts'
-import type { Owner } from '../../ports.ts'
 import type { RequestContext } from './request-context.ts'
 
-/**
- * Bodies that declare at most this length are read in one go and are not charged to the memory
- * budget.
- */
+/** A body up to this size is not charged to the memory budget. */
 const SMALL_BODY_BYTES = 4096
 const EMPTY = new Uint8Array(0)
 
 /** etcd's error for an oversized message. It reports the size of the JSON, which was not parsed. */
 export function jsonTooLarge(bytes: number): EtcdError {
   return Errors.messageTooLarge(bytes, MAX_JSON_BYTES)
+}
+
+/** Throws an EtcdError if the caller may not send a body of this size. */
+function checkSize(bytes: number, { owner }: RequestContext): void {
+  if (bytes > MAX_JSON_BYTES) throw jsonTooLarge(bytes)
+  // Only a login is read before its caller is verified, and no valid login is this large.
+  if (bytes > SMALL_BODY_BYTES && owner.pool === UNVERIFIED_POOL) throw Errors.authFailed()
 }
 
 /** Rejects with DeadlineExceeded if `reading` takes longer than BODY_TIMEOUT_MS. */
@@ -29,18 +33,18 @@ export async function withBodyTimeout<T>(reading: Promise<T>): Promise<T> {
 }
 
 /**
- * Returns the whole body, which is charged to `owner` while it arrives. Throws an EtcdError if it
- * is too large, too slow, truncated, or over the owner's share.
+ * Returns the whole body, which is charged to the request's account while it arrives. Throws an
+ * EtcdError if it is too large, too slow, truncated, or over the account's share.
  */
-export async function readBody(http: RequestContext, owner = http.owner): Promise<Uint8Array> {
+export async function readBody(http: RequestContext): Promise<Uint8Array> {
   const { request, headers } = http
   const declared = headers.get('content-length')
   const length = declared === null ? Number.NaN : Number(declared)
-  if (length > MAX_JSON_BYTES) throw jsonTooLarge(length)
+  checkSize(length, http)
   try {
     if (length <= SMALL_BODY_BYTES) return new Uint8Array(await request.arrayBuffer())
     if (request.body === null) return EMPTY
-    return await readLarge(request.body.getReader(), length || MAX_JSON_BYTES, http, owner)
+    return await readLarge(request.body.getReader(), length || MAX_JSON_BYTES, http)
   } catch (e) {
     if (e instanceof EtcdError) throw e
     throw Errors.unexpectedEOF()
@@ -55,9 +59,9 @@ export async function readBody(http: RequestContext, owner = http.owner): Promis
 async function readLarge(
   reader: ReadableStreamDefaultReader<Uint8Array>,
   expected: number,
-  { memory, request }: RequestContext,
-  owner: Owner,
+  http: RequestContext,
 ): Promise<Uint8Array> {
+  const { memory, owner, request } = http
   /** Null after eviction or a disconnect. */
   let buffer: Uint8Array | null = EMPTY
   const drop = (): void => {
@@ -72,11 +76,12 @@ async function readLarge(
       if (buffer === null) throw Errors.tooManyRequests()
       if (done) return buffer.subarray(0, length)
       const needed = length + value.length
-      if (needed > MAX_JSON_BYTES) throw jsonTooLarge(needed)
+      checkSize(needed, http)
       reservation.touch()
       if (needed > buffer.length) {
         const capacity = Math.max(needed, Math.min(2 * buffer.length, expected))
-        if (!reservation.tryResize(capacity)) throw Errors.tooManyRequests()
+        if (capacity > SMALL_BODY_BYTES && !reservation.tryResize(capacity))
+          throw Errors.tooManyRequests()
         const grown = new Uint8Array(capacity)
         grown.set(buffer)
         buffer = grown

@@ -2,11 +2,12 @@
 
 import { Errors } from '../../errors.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'
+import type { Owner } from '../../ports.ts'
 import type { CallContext, CallOptions, RequestScope } from '../context/context.ts'
-import { memoryOwner } from '../context/memory-owner.ts'
 import { certificateUser } from '../identity/certificate.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
 import { certificateIdentity, identifyToken, identityAtStart } from '../identity/identity.ts'
+import { admitCaller } from '../service/accounts.ts'
 import type { ServiceEnv } from '../service/service.ts'
 import { isCrossOrigin } from './gate.ts'
 import { callOptions, socketToken } from './headers.ts'
@@ -19,6 +20,8 @@ export interface RequestContext<E = unknown> extends RequestScope<E> {
   readonly headers: RequestHeaders
   /** The path without the prefix that named the target. Empty if there is only the prefix. */
   readonly path: string
+  /** The account of the caller's network, until the caller has been authenticated. */
+  owner: Owner
 }
 
 /** The configuration needed to serve RPCs over HTTP. */
@@ -33,23 +36,34 @@ export async function callContext<E extends IdentityEnv>(
   isSocket = false,
 ): Promise<CallContext<E>> {
   const options = await readCallOptions(http, isSocket)
-  return { ...http, options, owner: memoryOwner(http, options) }
+  return { ...http, options }
 }
 
 /**
- * Reads the call options and the caller's identity from the request headers. Throws an EtcdError if
- * a header is invalid, or if authentication is required and the caller is anonymous.
+ * Reads the call options and the caller's identity from the request headers, and moves the request
+ * to the caller's account. Throws an EtcdError if a header is invalid, or if authentication is
+ * required and fails.
  */
 export async function readCallOptions(
   http: RequestContext<IdentityEnv>,
   isSocket = false,
+): Promise<CallOptions> {
+  const isLogin = http.path === RPCS.Authenticate.paths[0]
+  const options = await identifyCaller(http, isSocket, isLogin)
+  if (!isLogin) http.owner = await admitCaller(http, options)
+  return options
+}
+
+async function identifyCaller(
+  http: RequestContext<IdentityEnv>,
+  isSocket: boolean,
+  isLogin: boolean,
 ): Promise<CallOptions> {
   const { authRequired, headers, trace } = http
   if (authRequired) trace.redactErrors()
   let options = callOptions(headers)
   checkBinary(headers)
   if (authRequired) options = { ...options, authRequired: true }
-  const isLogin = http.path === RPCS.Authenticate.paths[0]
   const token = options.token ?? (isSocket ? socketToken(headers, isCrossOrigin(http)).token : null)
   if (token !== null)
     return { ...options, ...identityAtStart(await identifyToken(token, http, isLogin)) }

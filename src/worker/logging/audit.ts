@@ -16,7 +16,8 @@ import {
   AUDIT_REJECTIONS_PER_SECOND,
   MAX_AUDIT_CHARS,
 } from '../../limits.ts'
-import type { CallOptions, RequestScope, VerifiedBy } from '../context/context.ts'
+import type { CallOptions, RequestScope } from '../context/context.ts'
+import type { VerifiedBy } from '../context/contract.ts'
 import { type CallResponse, type ClientCall, Method } from '../context/contract.ts'
 import { log } from './log.ts'
 

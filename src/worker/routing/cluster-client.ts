@@ -10,7 +10,7 @@ import { Code, Errors, EtcdError, errorFields, isLoadShedding } from '../../erro
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { ClientCall, MemberClient, Target, VerifiedUser } from '../context/contract.ts'
-import { rememberUser, userOfToken } from '../context/memory-owner.ts'
+import { needsUser, rememberUser } from '../context/memory-owner.ts'
 import { reasonOf } from '../context/reason.ts'
 import {
   callWithKnownToken,
@@ -82,8 +82,9 @@ export function clusterClient(target: Target, caller: RoutingScope): MemberClien
           forAll: forAll ?? false,
           affinity,
         }).send()
-      const isNewToken = token && userOfToken(target.cluster, token) === undefined
-      const sendAndLearn = isNewToken ? () => learnUser(target.cluster, token, call, send) : send
+      const sendAndLearn = needsUser(target.cluster, { token, verified })
+        ? () => learnUser(target.cluster, call, verified, send)
+        : send
       if (authRequired && method === Method.AUTHENTICATE)
         return rememberIssued(target.cluster, await sendAndLearn())
       if (!authRequired || !token) return sendAndLearn()
@@ -95,19 +96,19 @@ export function clusterClient(target: Target, caller: RoutingScope): MemberClien
   }
 }
 
-/**
- * Asks the member for the token's user, so that later calls are charged to that user's memory
- * share.
- */
+/** Asks the member for the caller's user, so that later calls are charged to that account. */
 async function learnUser(
   cluster: string,
-  token: string,
   call: Call,
+  verified: VerifiedUser | undefined,
   send: () => Promise<CallResponse>,
 ): Promise<CallResponse> {
   call.audited = true
   const response = await send()
-  if (response.user) rememberUser(cluster, token, response.user)
+  // A member also names a certificate's user if the cluster has no such user.
+  const isAccepted = !verified || !response.code
+  if (response.user && isAccepted)
+    rememberUser(cluster, { token: call.token, verified }, response.user)
   return response
 }
 

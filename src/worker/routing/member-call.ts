@@ -2,6 +2,7 @@
  * Sends a call to a single member. This module also tracks member health, and the leader and
  * membership of each cluster, to decide which member to try first.
  */
+import { ANONYMOUS_OWNER, accountKey } from '../../base/accounts.ts'
 import { EDGE_ORIGIN } from '../../cluster/names.ts'
 import { isolateMemory } from '../../durable/memory.ts'
 import { memberStub, unusableJurisdiction } from '../../durable/stub.ts'
@@ -39,7 +40,10 @@ export const MIN_ATTEMPT_MS = 2000
 /** Leaves two of a request's six connections for the call itself and for a failover. */
 const MAX_PRELOADS = 4
 
-/** One batcher per object and lane. */
+/**
+ * One batcher per object, lane and account. An account's slow or numerous calls thus never delay
+ * those of another.
+ */
 const batchers = new Map<string, CallBatcher>()
 /** The last known leader of each cluster. */
 const leaders = new Map<string, string>()
@@ -114,8 +118,9 @@ export async function sendToMember(
       membersVersion: 0,
     }
   }
-  const batcher = unbatched || call.method === Method.NEXT ? new CallBatcher() : getBatcher(lane)
   const sender = new RequestSender(address, cluster, caller, call)
+  const isAlone = unbatched || call.method === Method.NEXT
+  const batcher = isAlone ? new CallBatcher() : getBatcher(`${lane} ${accountKey(sender.owner)}`)
   const first = await batcher.send(call, deadline, sender)
   const outcome =
     first.kind === 'responded' && first.response.deferred
@@ -235,7 +240,7 @@ class RequestSender implements BatchSender {
 
   constructor(address: MemberAddress, cluster: string, caller: RoutingScope, call: Call) {
     this.memory = caller.memory ?? isolateMemory(caller.env)
-    this.owner = callOwner(caller.owner ?? { cluster, principal: '' }, call.method)
+    this.owner = callOwner(caller.owner ?? ANONYMOUS_OWNER, call.method)
     this.#address = address
     this.#cluster = cluster
     this.#caller = caller

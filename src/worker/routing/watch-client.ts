@@ -177,8 +177,7 @@ async function open(
     ...(authRequired ? { authRequired } : {}),
   }
   headers['quorate-identity'] = encodeURIComponent(JSON.stringify(identity))
-  // Sockets of authenticated callers do not count toward their network's limit.
-  if (network && !token && !verified) headers['quorate-network'] = encodeURIComponent(network)
+  if (network) headers['quorate-network'] = encodeURIComponent(network)
   const opening = memberStub(env.MEMBERS, address)
     .fetch(`${EDGE_ORIGIN}/${address.object}?${query}`, { headers })
     .then(read, failedOpen)

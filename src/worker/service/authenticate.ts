@@ -24,6 +24,7 @@ import type { CallOptions, RequestScope } from '../context/context.ts'
 import { AS_ADMIN } from '../context/context.ts'
 import { type CallResponse, type MemberClient, Method } from '../context/contract.ts'
 import { generateRequestId } from '../context/ids.ts'
+import { rememberUser } from '../context/memory-owner.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
 import { hasRootPassword } from '../identity/access-mode.ts'
 import { whenNotBusy } from '../identity/auth-queue.ts'
@@ -259,7 +260,10 @@ export async function authenticate(
   // JWTs are issued by the edge, so the member must be told that the login succeeded. Simple tokens
   // need no report, because the member issues them.
   if (login !== null && usesJwt(context.env)) context.waitUntil(report(Method.AUTH_RIGHT, login))
-  return { message: bodyOrThrow(response) }
+  const body = bodyOrThrow(response)
+  if (!usesJwt(context.env))
+    rememberUser(context.target.cluster, { token: messages.decodeToken(body) }, name)
+  return { message: body }
 }
 
 /**

@@ -20,6 +20,7 @@ import {
 } from '../identity/hashing.ts'
 import type { PasswordEnv } from '../identity/password.ts'
 import { audit, authMethodOf, describeChange } from '../logging/audit.ts'
+import { onUserDeleted } from './accounts.ts'
 import { buildCall, callMember, requestAdmission, responseError } from './members.ts'
 import type { ResponseEncoding } from './paging.ts'
 import { respond } from './paging.ts'
@@ -62,6 +63,7 @@ export async function forward(
   const { options, memory, owner } = context
   const client = context.ports.client(context.target, context)
   const response = await auditAndCall(rpc, method, request, client, context)
+  if (rpc.name === 'UserDelete' && responseError(response) === null) onUserDeleted(request, context)
   const isCallerWaiting = (): boolean => !context.signal?.aborted
   return respond(rpc, response, { client, options, memory, owner, isCallerWaiting }, encoding)
 }

@@ -4,6 +4,7 @@ import { Errors, type EtcdError } from '../../errors.ts'
 import { STREAM_BATCH_BYTES } from '../../limits.ts'
 import type { Memory, Owner, Reservation } from '../../ports.ts'
 import type { RequestScope } from '../context/context.ts'
+import { inOwnRequest } from './in-own-request.ts'
 import type { MessageStream, StreamBatch } from './responses.ts'
 import { MESSAGE_OVERHEAD_BYTES } from './responses.ts'
 
@@ -21,18 +22,15 @@ export class MessageQueue implements MessageStream {
   #end: { readonly error: unknown } | null = null
   #wakeReader: (() => void) | null = null
 
-  /** `onEvict` is called if the reader has stalled and the budget needs the memory. */
+  /** `onEvict` is called if the budget takes the queue's memory back. */
   constructor(
     { memory, owner }: Pick<RequestScope, 'memory' | 'owner'>,
     onEvict: (error: EtcdError) => void,
   ) {
-    // Eviction is triggered by another request. Going through a promise runs the callback in this
-    // request's context, where it can perform I/O.
-    const evicted = Promise.withResolvers<void>()
-    void evicted.promise.then(() => onEvict(Errors.tooManyRequests()))
+    const notify = inOwnRequest(() => onEvict(Errors.tooManyRequests()))
     this.#evict = () => {
       this.abort(Errors.tooManyRequests())
-      evicted.resolve()
+      notify()
     }
     this.#memory = memory
     this.#reservation = memory.open(owner, this.#evict)

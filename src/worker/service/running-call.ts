@@ -4,6 +4,8 @@ import { Errors, EtcdError } from '../../errors.ts'
 import { RESERVATION_TOUCH_MS, RUNNING_CALL_BYTES } from '../../limits.ts'
 import type { Reservation } from '../../ports.ts'
 import type { CallContext } from '../context/context.ts'
+import { checkUserExists } from './accounts.ts'
+import { inOwnRequest } from './in-own-request.ts'
 
 /** A handler derives keys and requests from a message, so it holds several copies of it. */
 const COPIES = 4
@@ -19,6 +21,8 @@ export class RunningCall<E = unknown> {
   readonly signal: AbortSignal
   /** In milliseconds since the epoch. Infinity if the caller set no timeout. */
   readonly deadline: number
+  /** The number of open watch sockets to members. */
+  memberSockets = 0
   readonly #controller = new AbortController()
   readonly #callerSignal: AbortSignal | undefined
   readonly #reservation: Reservation
@@ -28,7 +32,8 @@ export class RunningCall<E = unknown> {
 
   /** Throws an EtcdError if the caller is over its memory budget. */
   constructor(context: CallContext<E>, requestBytes = 0) {
-    this.#reservation = context.memory.open(context.owner)
+    const onEvict = inOwnRequest(() => this.abort(Errors.tooManyRequests()))
+    this.#reservation = context.memory.open(context.owner, onEvict, true)
     const { ownTimeout, timeoutMs, resumeAfter } = context.options
     this.#charged.response = resumeAfter?.length ?? 0
     this.charge('request', requestBytes)
@@ -80,8 +85,8 @@ export class RunningCall<E = unknown> {
   }
 
   /**
-   * Starts a timer that both enforces the deadline and keeps the memory reservation from going
-   * idle.
+   * Starts a timer that enforces the deadline, keeps the memory reservation from going idle, and
+   * notices if the caller's user is deleted.
    */
   #startTimer(): void {
     const left = this.deadline - Date.now()
@@ -89,6 +94,7 @@ export class RunningCall<E = unknown> {
       if (left <= RESERVATION_TOUCH_MS) this.abort(Errors.deadlineExceeded())
       else {
         this.#reservation.touch()
+        if (this.memberSockets === 0) checkUserExists(this.context)
         this.#startTimer()
       }
     }

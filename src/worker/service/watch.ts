@@ -62,7 +62,7 @@ export function openDirectWatch(
  */
 export class MemberWatchStream implements MessageStream {
   readonly #socket: MemberSocket
-  readonly #signal: AbortSignal
+  readonly #call: RunningCall
   /** The member's binary messages. Each holds one or more framed responses. */
   readonly #received: MessageQueue
   #isOpen = true
@@ -84,7 +84,8 @@ export class MemberWatchStream implements MessageStream {
 
   private constructor(socket: MemberSocket, call: RunningCall) {
     this.#socket = socket
-    this.#signal = call.signal
+    this.#call = call
+    call.memberSockets++
     this.#received = new MessageQueue(call.context, (error) => call.abort(error))
     socket.addEventListener('message', ({ data }) => {
       // The only text that a member sends is the error that ends the stream.
@@ -125,6 +126,7 @@ export class MemberWatchStream implements MessageStream {
     this.#received.end(error)
     if (!this.#isOpen) return
     this.#isOpen = false
+    this.#call.memberSockets--
     try {
       this.#socket.close(1000, 'done')
     } catch {
@@ -134,8 +136,8 @@ export class MemberWatchStream implements MessageStream {
 
   /** Closes the socket and drops the responses that have not been read. */
   readonly close = (): void => {
-    const error: unknown = this.#signal.reason ?? Errors.canceled()
-    this.#signal.removeEventListener('abort', this.close)
+    const error: unknown = this.#call.signal.reason ?? Errors.canceled()
+    this.#call.signal.removeEventListener('abort', this.close)
     this.#received.abort(error)
     this.end(error)
   }

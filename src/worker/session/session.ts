@@ -5,6 +5,7 @@
  * writes.
  */
 
+import { UNVERIFIED_POOL } from '../../base/accounts.ts'
 import { httpStatus } from '../../base/status.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { callOwner } from '../../etcd/call-owner.ts'
@@ -42,6 +43,8 @@ import { assertedAddress } from '../identity/client-address.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
 import { identifyToken, identityAtStart } from '../identity/identity.ts'
 import { toEtcdError } from '../logging/log.ts'
+import { admitCaller, checkUserExists } from '../service/accounts.ts'
+import { inOwnRequest } from '../service/in-own-request.ts'
 import { MessageQueue } from '../service/message-queue.ts'
 import type { ServiceEnv } from '../service/service.ts'
 import { countRequest } from '../transport/edge-counts.ts'
@@ -103,7 +106,8 @@ export class Session implements ClientMessageReader, SessionCallHost {
     opener: CallerIdentity | 'proxy',
   ) {
     this.#isProxy = opener === 'proxy'
-    this.#reservation = scope.memory.open(scope.owner)
+    const onEvict = inOwnRequest(() => this.close(GOING_AWAY, 'the session was evicted'))
+    this.#reservation = scope.memory.open(scope.owner, onEvict, true)
     if (!this.#reservation.tryResize(SESSION_BYTES)) throw Errors.tooManyRequests()
     this.#socket = socket
     const subrequests = new Subrequests(scope.env, () => {
@@ -121,9 +125,11 @@ export class Session implements ClientMessageReader, SessionCallHost {
     this.#timers.set(() => this.drain('it has reached its maximum age'), SESSION_MS)
     const touch = (): void => {
       this.#reservation.touch()
+      // A call that may hold a socket makes this check itself (service/running-call.ts).
+      if (this.#socketCalls.size === 0) checkUserExists(this.#scope)
       this.#timers.set(touch, RESERVATION_TOUCH_MS)
     }
-    touch()
+    this.#timers.set(touch, RESERVATION_TOUCH_MS)
   }
 
   get isClosed(): boolean {
@@ -256,7 +262,12 @@ export class Session implements ClientMessageReader, SessionCallHost {
     const options = { ...callOptions, token, verified, authRequired: scope.authRequired }
     // Only the proxy's logins are charged separately. Otherwise a client could multiply its memory
     // share by logging in with several tokens.
-    const owner = callOwner(this.#isProxy ? memoryOwner(scope, options) : scope.owner, rpc.member)
+    let account = this.#isProxy ? memoryOwner(scope, options) : scope.owner
+    if (account.pool === UNVERIFIED_POOL) {
+      call.requests?.chargeTo(account)
+      account = await admitCaller(scope, options)
+    }
+    const owner = callOwner(account, rpc.member)
     call.requests?.chargeTo(owner)
     // Signals are expensive in workerd. Forwarded unary calls do not need one, because they time
     // out anyway.

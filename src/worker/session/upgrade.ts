@@ -1,5 +1,6 @@
 /** Opens the WebSocket of a session. */
 
+import { PROXY_OWNER } from '../../base/accounts.ts'
 import type { CallerIdentity, RequestScope } from '../context/context.ts'
 import { memoryOwner } from '../context/memory-owner.ts'
 import type { RequestContext } from '../http/request-context.ts'
@@ -14,7 +15,7 @@ import { Session } from './session.ts'
 export async function sessionSocket(http: RequestContext<SessionEnv>): Promise<Response> {
   // The gRPC proxy needs no token: each of its calls names a login, which is authenticated.
   if (await isFromProxy(http.headers.get(CLIENT_HEADER), http.env))
-    return socketResponse(openSession(http, 'proxy'), http.headers)
+    return socketResponse(openSession({ ...http, owner: PROXY_OWNER }, 'proxy'), http.headers)
   const context = await callContext(http, true)
   await checkCredentials(context)
   // Recompute the owner, because the check has revealed the token's user.

@@ -16,6 +16,7 @@
  *    response is reported as `lost`. The caller decides whether to retry it with the same request
  *    ID.
  */
+import { UNVERIFIED_POOL } from '../../base/accounts.ts'
 import { Pacer } from '../../base/pacer.ts'
 import { isOverloaded } from '../../base/platform-errors.ts'
 import {
@@ -138,7 +139,7 @@ interface InFlightBatch {
 export const LOST: SendOutcome = { kind: 'lost' }
 export const OVERLOADED: SendOutcome = { kind: 'overloaded' }
 
-/** The queue of calls to one object, shared by all requests in an isolate. */
+/** One account's queue of calls to one object, shared by all requests in an isolate. */
 export class CallBatcher {
   #queue: Waiter[] = []
   readonly #inFlight = new Set<InFlightBatch>()
@@ -288,14 +289,8 @@ export class CallBatcher {
     this.#wakeNextSender()
     try {
       const counts = sender.counts?.(batch.sentAt)
-      const { clockOffset } = sender
-      const calls = waiters.map(({ call }) => withSendTime(call, batch.sentAt, clockOffset))
-      const acceptBytes = reserveResponses(
-        calls,
-        batch.reservation,
-        sender.memory,
-        this.#inFlight.size,
-      )
+      const calls = waiters.map(({ call }) => stamp(call, batch.sentAt, sender))
+      const acceptBytes = reserveResponses(calls, batch.reservation, sender, this.#inFlight.size)
       const body = CallBatch.encode({ calls, acceptBytes, ...counts }).finish()
       const { responses, leader, boot, membersVersion, now } = ResponseBatch.decode(
         await sender.post(body as Uint8Array<ArrayBuffer>),
@@ -365,12 +360,13 @@ export class CallBatcher {
 }
 
 /**
- * Stamps a write with its send time on the member's clock, so that the member can tell how long it
- * was delayed. A retry keeps the timestamp from when its age was measured.
+ * Adds the account to a call. A write also gets its send time on the member's clock, so that the
+ * member can tell how long it was delayed. A retry keeps the time from when its age was measured.
  */
-function withSendTime(call: Call, now: number, clockOffset: number): Call {
-  if (!call.requestId?.length) return call
-  return { ...call, sentAt: (toNumber(call.sentAt) || now) + clockOffset }
+function stamp(call: Call, now: number, { owner, clockOffset }: BatchSender): Call {
+  const stamped = { ...call, accountPool: owner.pool, accountPrincipal: owner.principal }
+  if (call.requestId?.length) stamped.sentAt = (toNumber(call.sentAt) || now) + clockOffset
+  return stamped
 }
 
 /**
@@ -391,11 +387,13 @@ function release(waiter: Waiter): void {
 function reserveResponses(
   calls: readonly Call[],
   reservation: Reservation,
-  memory: Memory,
+  { memory, owner }: BatchSender,
   batchesInFlight: number,
 ): number {
   // The reader of a paged response has already reserved the next page (service/long-response.ts).
   if (calls[0]?.method === Method.NEXT) return MAX_PAGE_BYTES
+  // Responses to unverified callers are tiny, and their pool has no memory to spare.
+  if (owner.pool === UNVERIFIED_POOL) return 0
   const bytes = Math.floor(Math.min(BATCH_RESPONSE_BYTES, memory.spare / 16) / batchesInFlight)
   reservation.resize((RESPONSE_COPIES - 1) * bytes)
   return bytes

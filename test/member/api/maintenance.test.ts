@@ -45,12 +45,12 @@ describe('alarms', () => {
     const large = Array.from({ length: 100 }, () => m1.send(put('a', new Uint8Array(2 ** 20))))
     cluster.run(100)
     const rejected = large.filter(({ response }) => response !== undefined)
-    // Each is charged twice its size, and one user gets four fifths of the budget.
-    expect(rejected).toHaveLength(100 - 31)
+    // Each is charged twice its size, and one user's requests get 62 MiB.
+    expect(rejected).toHaveLength(100 - 30)
     for (const { response } of rejected) expect(response?.reason).toBe('tooManyRequests')
     for (const member of [m2, m3]) member.heal()
     cluster.run(5000)
-    expect(large.filter(({ response }) => response?.message === NO_SPACE)).toHaveLength(31)
+    expect(large.filter(({ response }) => response?.message === NO_SPACE)).toHaveLength(30)
   })
 
   test("one member's quota blocks writes on all members until its alarm is disarmed by ID", () => {

@@ -64,7 +64,7 @@ test('retries of a large write wait within the memory budget, and beyond it repo
     const attempts = Array.from({ length: 100 }, () => m1.send(large))
     cluster.run(100)
     const rejected = attempts.filter(({ response }) => response !== undefined)
-    expect(rejected).toHaveLength(100 - 31)
+    expect(rejected).toHaveLength(100 - 30)
     for (const { response } of rejected)
       expect(response).toMatchObject({
         message: 'quorate: too many requests: retry later',
@@ -72,7 +72,7 @@ test('retries of a large write wait within the memory budget, and beyond it repo
       })
     for (const member of [m2, m3]) member.heal()
     cluster.run(5000)
-    expect(attempts.filter(({ response }) => response?.body)).toHaveLength(31)
+    expect(attempts.filter(({ response }) => response?.body)).toHaveLength(30)
   }
 })
 

@@ -111,6 +111,28 @@ test('repeating one request ID does not bypass the limit', () => {
   expect(repeats.at(-1)?.response).toMatchObject({ reason: LIMITED, unknown: true })
 })
 
+test.each([
+  ['new writes at the same member', 'leader', () => grant(0, 5)],
+  ['new writes at another member', 'follower', () => grant(0, 5)],
+  ['one repeated write', 'leader', () => put('k', 'v', { requestId: fixedId(1), retry: true })],
+] as const)("one account's flood of %s does not use up another's share", (_, target, write) => {
+  createCluster()
+  const [own, flooded] = [[], []] as [ReturnType<typeof flood>, ReturnType<typeof flood>]
+  const seconds = 30
+  for (let tick = 0; tick < 10 * seconds; tick++) {
+    for (let i = 0; i < 5; i++)
+      flooded.push(cluster[target].send({ ...write(), accountPrincipal: 'attacker' }))
+    if (tick >= 20 && tick % 4 === 0)
+      own.push(cluster.leader.send(put('own', 'v', { accountPrincipal: 'victim' })))
+    cluster.run(100)
+  }
+  cluster.run(1000)
+  expect(own.filter(({ response }) => response?.code)).toEqual([])
+  const accepted = [...own, ...flooded].filter(({ response }) => !response?.code).length
+  expect(accepted).toBeGreaterThanOrEqual(RATE * (seconds - 2))
+  expect(accepted).toBeLessThanOrEqual(RATE * (seconds + 4))
+})
+
 test('a member that has caught up accepts writes again within seconds', () => {
   createCluster()
   const { leader, follower } = cluster

@@ -1,9 +1,8 @@
 /** Raft messages and keepalives get through while a cluster is rejecting other calls. */
 import { afterEach, expect, test } from 'vitest'
 import { MAX_WAITING_CALLS } from '../../../src/limits.ts'
-import { leaseId } from '../../../src/types.ts'
 import { Cluster } from '../../harness/cluster.ts'
-import { put } from '../../harness/requests.ts'
+import { keepAlive, keepAlives, Method, put, timeToLive } from '../../harness/requests.ts'
 
 let cluster: Cluster
 afterEach(() => cluster.dispose())
@@ -29,23 +28,22 @@ test('leases survive and the leader stays while every member is rejecting puts',
   expect([cluster.leader.name, cluster.leader.term]).toEqual([leader.name, term])
 })
 
-test('a flood of time-to-live requests leaves capacity for keepalives', () => {
+test.each([
+  ['time-to-live requests', timeToLive(7)],
+  ['keepalives', keepAlive(7)],
+  ['batches of keepalives', keepAlives(Array(500).fill(7))],
+])("one account's flood of %s leaves capacity for another's", (_, call) => {
   cluster = Cluster.alwaysAwake(1)
   cluster.leader.grant(7, 60)
-  const { liveReplica, node } = cluster.follower
-  const request = { id: leaseId(7n), renew: false, done() {}, fail() {}, deadline: Infinity }
-  let renewed = false
-  node.event('flood', () =>
-    liveReplica.turn(() => {
-      expect(() => {
-        for (let i = 0; i <= MAX_WAITING_CALLS; i++) liveReplica.leases.submit(request)
-      }).toThrow('too many requests')
-      const done = (): void => {
-        renewed = true
-      }
-      liveReplica.leases.submit({ ...request, renew: true, done })
-    }),
+  const { follower } = cluster
+  let rejected = 0
+  const count = call.method === Method.LEASE_KEEP_ALIVES ? 30 : MAX_WAITING_CALLS
+  follower.node.call(
+    Array.from({ length: count }, () => ({ ...call, accountPrincipal: 'attacker' })),
+    (_, response) => void (response?.reason === 'tooManyRequests' && rejected++),
   )
-  cluster.until(() => renewed)
-  expect(renewed).toBe(true)
+  const others = [keepAlive(7), timeToLive(7)].map((other) => follower.send(other))
+  cluster.until(() => others.every(({ response }) => response !== undefined))
+  expect(others.map(({ response }) => response?.code ?? 0)).toEqual([0, 0])
+  expect(rejected).toBeGreaterThan(0)
 })

@@ -126,7 +126,7 @@ export class WatchRig {
     now: () => this.now,
     setTimer: () => 0,
   })
-  readonly #otherTenant = this.budget.open({ cluster: 'other', principal: '' })
+  readonly #otherTenant = this.budget.open({ pool: 'other', principal: '' })
   main = new Replica()
   watches: Watches
   now = NOW
@@ -148,7 +148,7 @@ export class WatchRig {
       store,
       memory: this.budget.forMember('default/m1'),
       access: {
-        principalOf: () => '',
+        userToCharge: () => '',
         admit: () => {},
         isBehind: () => false,
         requireWatch: () => '',

@@ -1,5 +1,7 @@
 /** A stream's send window adapts to its reader. */
+
 import { expect, it } from 'vitest'
+import { ANONYMOUS_OWNER, MEMBERS_OWNER } from '../../../src/base/accounts.ts'
 import { STALLED_MS } from '../../../src/base/memory-budget.ts'
 import {
   MEMORY_BUDGET_BYTES,
@@ -37,10 +39,10 @@ function setUp(acks: boolean) {
   /** Another cluster takes all but 100 kB of the free memory. */
   const exhaustMemory = () => {
     const { memory } = m1.instance
-    const other = memory.open({ cluster: 'other', principal: '' })
+    const other = memory.open({ pool: 'other', principal: '' })
     // This fails, after evicting the member's caches.
     cluster.run(STALLED_MS)
-    other.tryResize(memory.limit)
+    memory.open(MEMBERS_OWNER).tryResize(memory.limit)
     other.resize(memory.limit - memory.used - 100_000)
     return other
   }
@@ -104,7 +106,7 @@ it('a stalled reader is evicted early if another caller needs its memory', () =>
   m1.put('a', VALUE)
   cluster.run(STALLED_MS + 1000)
   expect(socket.closed).toBeNull()
-  m1.instance.memory.open({ cluster: 'other', principal: '' }).tryResize(MEMORY_BUDGET_BYTES)
+  m1.instance.memory.open(ANONYMOUS_OWNER).tryResize(MEMORY_BUDGET_BYTES)
   cluster.run(1000)
   expect(socket.closed).toMatchObject({ code: 1013 })
 })

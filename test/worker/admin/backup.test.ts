@@ -27,7 +27,7 @@ import { etcd } from '../../proto/generated/etcd.js'
 import { testBudget, testRequest } from '../scope.ts'
 
 const { storage } = stored
-const ACCOUNT = { memory: testBudget(), owner: { cluster: 'default', principal: '' } }
+const ACCOUNT = { memory: testBudget(), owner: { pool: 'default', principal: '' } }
 const OPTIONS = callOptions(new Headers())
 
 /** Returns a client for `member` that calls the hook `before` ahead of each call. */

@@ -450,7 +450,7 @@ describe('size', () => {
           },
         }),
       )
-    const maxBodies = (0.8 * MEMORY_BUDGET_BYTES) / bodyBytes
+    const maxBodies = (0.7 * MEMORY_BUDGET_BYTES) / bodyBytes
     const waiting = Array.from({ length: maxBodies }, stall)
     await pause(50)
     const beyond = await stall()

@@ -73,16 +73,10 @@ const REQUESTS: readonly (readonly [
     (
       [
         ['kv/put', '{"key":"YQ=="}', 401, INVALID],
-        // Quorate checks sizes before the token. etcd checks the token first.
-        ['auth/user/add', login(LONG, 'x'), 400, 'exceeds 1024 bytes'],
+        ['auth/user/add', login(LONG, 'x'), 401, INVALID],
         ['auth/user/add', login('n', 'x'), 401, INVALID],
         ['auth/role/grant', JSON.stringify({ name: LONG, perm: { key: 'YQ==' } }), 401, INVALID],
-        [
-          'auth/user/grant',
-          JSON.stringify({ user: LONG, role: LONG }),
-          400,
-          'request is too large',
-        ],
+        ['auth/user/grant', JSON.stringify({ user: LONG, role: LONG }), 401, INVALID],
         ['auth/user/grant', JSON.stringify({ user: 'n', role: LONG }), 401, INVALID],
         ['cluster/member/remove', '{"ID":"1"}', 401, INVALID],
         ['maintenance/snapshot', '{}', 401, INVALID],

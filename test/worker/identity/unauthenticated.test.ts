@@ -127,7 +127,8 @@ describe('a user name that is too long', () => {
     expect(await attemptLogin('n'.repeat(1_900_000))).toMatchObject({
       response: wrong,
       memberCalls: false,
-      hashes: 1,
+      // The body is not even read.
+      hashes: 0,
     })
   })
 

@@ -45,7 +45,7 @@ function openResponse(
 ): ReadableStream<Uint8Array> {
   const stream = longResponse(new Uint8Array(bytes), 0, pageSource, {
     memory,
-    owner: { cluster: 'a', principal },
+    owner: { pool: 'a', principal },
   })
   if (stream === null) throw new Error('out of memory')
   opened.push(stream)
@@ -111,7 +111,7 @@ test('aborts the response with a retryable error if the source fails', async () 
 
 /** Opens responses of 1 MiB that their client does not read, until one is rejected. */
 function fillShare(): ReadableStream<Uint8Array>[] {
-  const streams = Array.from({ length: 12 }, () => openResponse(source(3)))
+  const streams = Array.from({ length: 10 }, () => openResponse(source(3)))
   expect(() => openResponse(source(3))).toThrow('out of memory')
   return streams
 }

@@ -85,7 +85,7 @@ describe('the memory budget', () => {
     const open = (principal: string) => {
       const context = testContext(new Fake(healthy).ports, {
         memory,
-        owner: { cluster: 'c', principal },
+        owner: { pool: 'c', principal },
       })
       return openStream(RPCS.Watch, streamOfOne(CREATE), context)
     }
@@ -103,7 +103,7 @@ describe('the memory budget', () => {
     await reading.responses.next()
     await vi.advanceTimersByTimeAsync(STALLED_MS)
     await reading.responses.next()
-    expect(memory.open({ cluster: 'other', principal: '' }).tryResize(5 * MiB)).toBe(true)
+    expect(memory.open({ pool: 'other', principal: '' }).tryResize(5 * MiB)).toBe(true)
     await vi.advanceTimersByTimeAsync(0)
     expect([stalled.socket.closed, reading.socket.closed]).toEqual([true, false])
     await expect(stalled.responses.next()).rejects.toMatchObject({ reason: 'tooManyRequests' })
@@ -113,7 +113,7 @@ describe('the memory budget', () => {
     const memory = testBudget(MiB)
     await openWatch({ memory })
     await vi.advanceTimersByTimeAsync(2 * ABANDONED_MS)
-    expect(memory.open({ cluster: 'other', principal: '' }).tryResize(MiB)).toBe(false)
+    expect(memory.open({ pool: 'other', principal: '' }).tryResize(MiB)).toBe(false)
     expect(memory.used).toBe(RUNNING_CALL_BYTES)
   })
 

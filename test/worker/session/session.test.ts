@@ -604,7 +604,7 @@ describe('the memory budget', () => {
   it('renews the leases of a client whose other calls have used up its share', async () => {
     const memory = testBudget(MiB)
     const session = new Client(healthy, { memory })
-    const owner = { cluster: 'default', principal: '' }
+    const owner = { pool: 'default', principal: '' }
     while (memory.open(owner).tryResize(1024));
     const request = requestFromJSON('LeaseKeepAliveRequest', json({ ID: 7 }))
     session.sendMessage({

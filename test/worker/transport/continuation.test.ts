@@ -16,7 +16,7 @@ import { fetchDeferred } from '../../../src/worker/transport/continuation.ts'
 
 const { Method } = quorate.member
 const MiB = 1024 * 1024
-const OWNER = { cluster: 'a', principal: 'ann' }
+const OWNER = { pool: 'a', principal: 'ann' }
 
 let budget: MemoryBudget
 let responseBytes: number
@@ -35,8 +35,7 @@ beforeEach(() => {
   arrivals = []
   const calls: Member['calls'] = (list, reply) => {
     executed += list.length
-    for (const i of list.keys())
-      reply(i, { body: new Uint8Array(responseBytes) }, { cluster: 'a/members', principal: '' })
+    for (const i of list.keys()) reply(i, { body: new Uint8Array(responseBytes) }, OWNER)
   }
   const server = new CallServer({ boot: 1n, memory: budget.forMember('a/m1'), calls } as never)
   const post = async (body: Uint8Array): Promise<Uint8Array> => {
@@ -60,7 +59,7 @@ async function send(call: Call = { method: Method.RANGE }): Promise<CallResponse
 /** Uses up the caller's share for large reservations. Returns a function that frees it. */
 function useUpShare(): () => void {
   const reservation = budget.open(OWNER)
-  reservation.resize(64 * MiB)
+  reservation.resize(56 * MiB)
   return () => reservation.release()
 }
 

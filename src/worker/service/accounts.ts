@@ -1,0 +1,68 @@
+/** Admits callers to their accounts (base/accounts.ts), and ends deleted users' connections. */
+
+import {
+  accountKey,
+  isSameAccount,
+  UNVERIFIED_POOL,
+  userOfPrincipal,
+  userOwner,
+} from '../../base/accounts.ts'
+import { Code } from '../../errors.ts'
+import { decodeAuthName } from '../../etcd/auth.ts'
+import { MAX_ROUTING_CACHE_ENTRIES, RESERVATION_TOUCH_MS } from '../../limits.ts'
+import type { Owner } from '../../ports.ts'
+import { authRevision } from '../../types.ts'
+import type { CallOptions, RequestScope } from '../context/context.ts'
+import { DEFAULT_OPTIONS } from '../context/context.ts'
+import { memoryOwner } from '../context/memory-owner.ts'
+import { audit, authMethodOf } from '../logging/audit.ts'
+import { bodyOrThrow, requestAdmission } from './members.ts'
+
+/** When this isolate last checked that each account's user exists. */
+const checkedAt = new Map<string, number>()
+
+/**
+ * Returns the caller's account. If the deployment requires authentication and this isolate does not
+ * know the credentials, a member checks them first. Throws an EtcdError if it rejects them.
+ */
+export async function admitCaller(scope: RequestScope, options: CallOptions): Promise<Owner> {
+  const owner = memoryOwner(scope, options)
+  if (owner.pool !== UNVERIFIED_POOL) return owner
+  const client = scope.ports.client(scope.target, { ...scope, owner })
+  const response = await requestAdmission('anyone', client, { ...options, minRevision: 0 })
+  if (response.code === Code.Unauthenticated)
+    await audit(scope, { change: 'check_credentials' }, authMethodOf(options), async () => response)
+  bodyOrThrow(response)
+  return userOwner(scope.target.cluster, response.user ?? '')
+}
+
+/**
+ * Ends this isolate's connections of the user that an AuthUserDeleteRequest has deleted. Users who
+ * delete themselves are left to `checkUserExists`, so that they get their response.
+ */
+export function onUserDeleted(request: Uint8Array, { target, memory, owner }: RequestScope): void {
+  const deleted = userOwner(target.cluster, decodeAuthName(request))
+  if (!isSameAccount(deleted, owner)) memory.evict(deleted)
+}
+
+/**
+ * Ends the connections of the scope's user if another isolate has deleted it. A long-lived
+ * connection calls this periodically, unless it has a watch socket, which its member would close.
+ * The check is a local read, so it does not wake the cluster.
+ */
+export function checkUserExists(scope: RequestScope): void {
+  const { owner, memory } = scope
+  const user = userOfPrincipal(owner.principal)
+  const key = accountKey(owner)
+  const now = Date.now()
+  if (user === null || now - (checkedAt.get(key) ?? 0) < RESERVATION_TOUCH_MS / 2) return
+  if (checkedAt.size >= MAX_ROUTING_CACHE_ENTRIES) checkedAt.clear()
+  checkedAt.set(key, now)
+  // Name the user instead of sending its token, which may have expired and must not be renewed.
+  const verified = { user, revision: authRevision(0), cluster: null, by: 'schedule' as const }
+  const options = { ...DEFAULT_OPTIONS, verified, authRequired: true }
+  const client = scope.ports.client(scope.target, { ...scope, signal: undefined })
+  void requestAdmission('anyone', client, options).then(({ code }) => {
+    if (code === Code.PermissionDenied || code === Code.Unauthenticated) memory.evict(owner)
+  })
+}
