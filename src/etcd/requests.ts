@@ -185,7 +185,7 @@ function readCompare(r: WireReader, end: number): Compare {
       case (5 << 3) | VARINT:
       case (6 << 3) | VARINT:
       case (8 << 3) | VARINT:
-        unionField = tag >> 3
+        unionField = tag >>> 3
         union = r.int64()
         break
       case (7 << 3) | BYTES:

@@ -134,7 +134,7 @@ function readNumbers(r: WireReader, maxField: number): number[] {
   const end = submessageEnd(r)
   while (r.pos < end) {
     const tag = r.tag()
-    if ((tag & 7) === VARINT && tag >> 3 <= maxField) values[(tag >> 3) - 1] = r.uint32()
+    if ((tag & 7) === VARINT && tag >>> 3 <= maxField) values[(tag >>> 3) - 1] = r.uint32()
     else r.skip(tag & 7)
   }
   checkEnd(r, end)

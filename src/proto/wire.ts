@@ -12,6 +12,8 @@ import { Code, EtcdError } from '../errors.ts'
 export const VARINT = 0
 const FIXED64 = 1
 export const BYTES = 2
+export const START_GROUP = 3
+const END_GROUP = 4
 const FIXED32 = 5
 
 const EMPTY = new Uint8Array(0)
@@ -104,11 +106,12 @@ export class WireReader {
     this.#high = part
   }
 
-  /** Reads a tag: `fieldNumber << 3 | wireType`. */
+  /** Reads a tag: `fieldNumber << 3 | wireType`. It has 32 bits, so shift it with `>>>`. */
   tag(): number {
     this.#varint()
-    if (this.#mid !== 0 || this.#high !== 0 || this.#low < 8) throw malformed()
-    return this.#low
+    const tag = this.#mid * TWO28 + this.#low
+    if (this.#mid > 0xf || this.#high !== 0 || tag < 8) throw malformed()
+    return tag
   }
 
   bool(): boolean {
@@ -182,7 +185,18 @@ export class WireReader {
     else if (wireType === FIXED64 || wireType === FIXED32) {
       this.pos += wireType === FIXED64 ? 8 : 4
       if (this.pos > this.end) throw malformed()
-    } else throw malformed()
+    } else if (wireType === START_GROUP) this.#skipGroup()
+    else throw malformed()
+  }
+
+  /** Counts nested groups instead of recursing, so that the input cannot overflow the stack. */
+  #skipGroup(): void {
+    for (let depth = 1; depth > 0; ) {
+      const wireType = this.tag() & 7
+      if (wireType === START_GROUP) depth++
+      else if (wireType === END_GROUP) depth--
+      else this.skip(wireType)
+    }
   }
 }
 

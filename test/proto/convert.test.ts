@@ -233,37 +233,6 @@ describe('requests', () => {
     )
   })
 
-  it('unknown fields are skipped', () => {
-    const known = etcd.PutRequest.encode({ key: Buffer.from('k') } as never).finish()
-    const unknown = Uint8Array.from([
-      ...known,
-      0x78,
-      1,
-      0x82,
-      0x01,
-      2,
-      9,
-      9,
-      0x89,
-      0x01,
-      1,
-      2,
-      3,
-      4,
-      5,
-      6,
-      7,
-      8,
-      0x8d,
-      0x01,
-      1,
-      2,
-      3,
-      4,
-    ])
-    expectSame(convert.decodePut(unknown), convert.decodePut(known))
-  })
-
   it('the other requests round-trip', () => {
     expectSame(
       convert.decodeCompaction(

@@ -1,8 +1,12 @@
 /** A table-driven protobuf encoder and decoder. */
+import { QuorateError } from './errors.ts'
 import { defaultValue, type Field, type Fields, type Input, type Message } from './wire.ts'
 
 const VARINT = 0
+const FIXED64 = 1
 const BYTES = 2
+const START_GROUP = 3
+const END_GROUP = 4
 const FIXED32 = 5
 
 const encoder = new TextEncoder()
@@ -69,6 +73,11 @@ class Writer {
   }
 }
 
+function malformed(): QuorateError {
+  const text = 'the response is truncated, or is not valid protobuf'
+  return new QuorateError('INTERNAL', text, { outcome: 'unknown' })
+}
+
 /** A cursor over an encoded message. */
 class Reader {
   readonly #bytes: Uint8Array
@@ -84,11 +93,12 @@ class Reader {
 
   varint(): number {
     let value = 0
-    for (let scale = 1; ; scale *= 128) {
-      const byte = this.#bytes[this.#offset++] ?? 0
+    for (let scale = 1; scale < 2 ** 64 && !this.isAtEnd; scale *= 128) {
+      const byte = this.#bytes[this.#offset++] as number
       value += (byte & 127) * scale
       if (byte < 128) return value
     }
+    throw malformed()
   }
 
   /** Reads a 64-bit varint. */
@@ -105,15 +115,27 @@ class Reader {
 
   /** Reads a length-delimited field. Returns a view of the message's buffer, not a copy. */
   delimited(): Uint8Array {
-    const length = this.varint()
-    this.#offset += length
-    return this.#bytes.subarray(this.#offset - length, this.#offset)
+    return this.#take(this.varint())
   }
 
+  /** Skips a field's value. A group ends with a tag of its own, and may contain other groups. */
   skip(wireType: number): void {
-    if (wireType === VARINT) this.varint()
-    else if (wireType === BYTES) this.#offset += this.varint()
-    else this.#offset += wireType === FIXED32 ? 4 : 8
+    for (let depth = 0; ; wireType = this.varint() % 8) {
+      if (wireType === VARINT) this.varint()
+      else if (wireType === BYTES) this.delimited()
+      else if (wireType === FIXED64) this.#take(8)
+      else if (wireType === FIXED32) this.#take(4)
+      else if (wireType === START_GROUP) depth++
+      else if (wireType === END_GROUP && depth > 0) depth--
+      else throw malformed()
+      if (depth === 0) return
+    }
+  }
+
+  #take(length: number): Uint8Array {
+    this.#offset += length
+    if (this.#offset > this.#bytes.length) throw malformed()
+    return this.#bytes.subarray(this.#offset - length, this.#offset)
   }
 }
 
@@ -182,6 +204,7 @@ function writeScalar(writer: Writer, [, type]: Field, value: unknown): void {
   else writer.varint(type === 'bool' ? Number(value) : (value as number | bigint))
 }
 
+/** Decodes a message, and ignores unknown fields. Throws a QuorateError if it is malformed. */
 export function decode<T>(message: Message<T>, bytes: Uint8Array): T {
   const { list, byNumber } = tableOf(message as Fields)
   const result: Record<string, unknown> = {}
@@ -192,16 +215,18 @@ export function decode<T>(message: Message<T>, bytes: Uint8Array): T {
   const reader = new Reader(bytes)
   while (!reader.isAtEnd) {
     const tag = reader.varint()
+    if (tag < 8) throw malformed()
+    const wireType = tag % 8
     const [name, field] = byNumber.get(Math.floor(tag / 8)) ?? []
-    if (name === undefined || field === undefined) reader.skip(tag & 7)
-    else if (field[2] !== 'list') result[name] = read(reader, field)
-    else {
-      const values = result[name] as unknown[]
-      if (!isPacked(field) || (tag & 7) !== BYTES) values.push(read(reader, field))
-      else
-        for (const inner = new Reader(reader.delimited()); !inner.isAtEnd; )
-          values.push(read(inner, field))
-    }
+    if (name === undefined || field === undefined) reader.skip(wireType)
+    else if (wireType === (isPacked(field) ? VARINT : BYTES)) {
+      if (field[2] === 'list') (result[name] as unknown[]).push(read(reader, field))
+      else result[name] = read(reader, field)
+    } else if (wireType === BYTES && field[2] === 'list')
+      for (const inner = new Reader(reader.delimited()); !inner.isAtEnd; )
+        (result[name] as unknown[]).push(read(inner, field))
+    // As in other implementations, a field of another wire type is an unknown field.
+    else reader.skip(wireType)
   }
   return result as T
 }

@@ -2,7 +2,7 @@
  * The client side of a session (docs/reference/session-protocol.md), which multiplexes protobuf
  * calls over one WebSocket. Loaded when the first session is opened.
  */
-import { codeOf, QuorateError, serverError } from './errors.ts'
+import { codeOf, describe, QuorateError, serverError } from './errors.ts'
 import * as wire from './generated/session.ts'
 import { decode, encode } from './protobuf.ts'
 import { after } from './time.ts'
@@ -71,7 +71,13 @@ export class Session {
     this.#watchdog = startWatchdog(heartbeat, () => socket.send('ping'), onLost)
     if (socket.readyState === OPEN) this.#onOpen()
     else socket.addEventListener('open', () => this.#onOpen())
-    socket.addEventListener('message', ({ data }) => this.#onMessage(data))
+    socket.addEventListener('message', ({ data }) => {
+      try {
+        this.#onMessage(data)
+      } catch (thrown) {
+        this.#end(describe(thrown))
+      }
+    })
     socket.addEventListener('error', onLost)
     socket.addEventListener('close', onLost)
   }
@@ -238,12 +244,13 @@ export class Session {
       call.listener.onBegin?.()
       return
     }
-    if (!more) this.#calls.delete(id)
     const { response, listener, chunks } = call
+    // If this throws, the call must still be pending, so that it fails with the session.
+    const decoded = code === 0 && chunks.length > 0 && decode(response, concat(chunks))
+    if (!more) this.#calls.delete(id)
     call.chunks = []
-    if (code !== 0) listener.onEnd(errorFromResponse(reply))
-    else if (chunks.length === 0) listener.onEnd(this.#ended)
-    else listener.onMessage(decode(response, concat(chunks)))
+    if (decoded) listener.onMessage(decoded)
+    else listener.onEnd(code === 0 ? this.#ended : errorFromResponse(reply))
   }
 
   #resetIdleTimer(): void {

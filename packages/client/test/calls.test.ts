@@ -114,6 +114,23 @@ test('a session reports the start of a response before the response is complete'
   expect(await response).toMatchObject({ count: 7n, more: true })
 })
 
+test.each([
+  ['message', Uint8Array.of(0x12, 9)],
+  ['response', encode(ServerMessage, { responses: [{ call: 1, message: Uint8Array.of(10, 9) }] })],
+])('a truncated %s fails the calls of a session', async (_, data) => {
+  const socket = Object.assign(new EventTarget(), { readyState: 1, send() {}, close() {} })
+  const session = new Session(socket as unknown as WebSocket, undefined, 60_000)
+  const response = session.call(Range, {}, { token: undefined, signal: AbortSignal.any([]) })
+  socket.dispatchEvent(new MessageEvent('message', { data: data.slice().buffer }))
+  await expect(response).rejects.toThrow('truncated')
+})
+
+test('a write has an unknown outcome if its response is truncated', async () => {
+  const binding = { call: async () => Uint8Array.of(10, 9), fetch: async () => new Response() }
+  const error = { code: 'INTERNAL', outcome: 'unknown' }
+  await expect(connect(binding).put('a', '1')).rejects.toMatchObject(error)
+})
+
 test('a write has an unknown outcome if a proxy responds instead of Quorate', async () => {
   const fetch = async (url: string): Promise<Response> =>
     url.endsWith('/version')

@@ -84,3 +84,28 @@ test.each(messageTypes)('%s', (name, message) => {
     { numRuns: 25 },
   )
 })
+
+test('rejects a message that ends within a field', () => {
+  const kvs = [{ key: Uint8Array.of(65), value: new Uint8Array(200), lease: 2n ** 60n }]
+  const known = [{ kvs }, { count: 300n }].map((value) => encode(messages.RangeResponse, value))
+  // A fixed64, a fixed32 and a group.
+  const unknown = ['790000000000000000', '7d00000000', '7b08017c'].map((h) => Buffer.from(h, 'hex'))
+  for (const field of [...known, ...unknown])
+    for (let length = 1; length < field.length; length++)
+      expect(() => decode(messages.RangeResponse, field.subarray(0, length))).toThrow('truncated')
+})
+
+test.each([
+  ['field number 0', '0000'],
+  ['an invalid wire type', '7e00'],
+  ['the end of a group that was not started', '7c'],
+  ['a varint of eleven bytes', `20${'80'.repeat(10)}01`],
+])('rejects a message with %s', (_, hex) => {
+  expect(() => decode(messages.RangeResponse, Buffer.from(hex, 'hex'))).toThrow('not valid')
+})
+
+test('does not misread a known field that has another wire type', () => {
+  expect(decode(messages.RangeResponse, Uint8Array.of(0x22, 2, 0x18, 1))).toEqual(
+    decode(messages.RangeResponse, new Uint8Array(0)),
+  )
+})

@@ -29,7 +29,9 @@ test('sends whole keys, wherever the parts of the response are split', async () 
   // The length of the long key takes two bytes.
   const longKey = Buffer.concat([Buffer.of(0x12, 0x80, 1, 0x0a, 126), Buffer.alloc(126, 67)])
   const keys = [KEYS[0], longKey, KEYS[1]]
-  const response = Buffer.concat([...keys, COUNT])
+  // Unknown fields: a varint, bytes that look like a key, a group, a fixed32 and a fixed64.
+  const unknown = Buffer.from('78ff017a0212007b12007c7d12001200791200120012001200', 'hex')
+  const response = Buffer.concat([...keys.flatMap((key) => [unknown, key]), COUNT])
   const { client, calls, until } = await fakeProxy()
   const grpc = client()
   for (const [i, partBytes] of [1, 2, 3, 7, 64, 136].entries()) {

@@ -42,7 +42,7 @@ export function decodeOrigin(encoded: Uint8Array): Origin {
   const origin = { time: 0, user: '', message: '', cause: 0, restored: 0 }
   for (const reader = new WireReader(encoded); !reader.done; ) {
     const tag = reader.tag()
-    const field = tag >> 3
+    const field = tag >>> 3
     if (field === Field.Time) origin.time = reader.int64Clamped()
     else if (field === Field.User) origin.user = reader.string()
     else if (field === Field.Message) origin.message = reader.string()

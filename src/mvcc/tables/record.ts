@@ -289,7 +289,7 @@ export class RecordReader implements VersionRef {
     this.#jumpSub = 0
     while (reader.pos < end) {
       const tag = reader.tag()
-      switch (tag >> 3) {
+      switch (tag >>> 3) {
         case Field.Rev:
           this.rev = revision(reader.int64Clamped())
           break
@@ -373,9 +373,9 @@ export function findRecord(
     }
     const end = reader.submessage()
     // The revision is the first field, so other versions can be skipped without decoding them.
-    if (reader.tag() === Field.Rev << 3 && reader.int64Clamped() === rev) {
+    if (reader.tag() !== Field.Rev << 3 || reader.int64Clamped() === rev) {
       const record = new RecordReader(row, from, length)
-      if (record.next() && record.sub === sub) return record.stored()
+      if (record.next() && record.rev === rev && record.sub === sub) return record.stored()
     }
     reader.pos = end
   }
@@ -391,7 +391,7 @@ export function recordToVersion({ rev, sub, deleted, message }: StoredVersion): 
   let [createRev, version] = [0, 0]
   while (!reader.done) {
     const tag = reader.tag()
-    switch (tag >> 3) {
+    switch (tag >>> 3) {
       case 1:
         key = reader.bytes()
         break

@@ -239,14 +239,14 @@ function object(r: WireReader, type: MessageSchema): void {
   let list: Field | undefined
   while (!r.done) {
     const tag = r.tag()
-    const field = type.byNumber[tag >> 3]
-    if (list !== undefined && field !== list) {
-      byte(0x5d)
-      list = undefined
-    }
+    const field = type.byNumber[tag >>> 3]
     if (field === undefined) {
       r.skip(tag & 7)
       continue
+    }
+    if (list !== undefined && field !== list) {
+      byte(0x5d)
+      list = undefined
     }
     const delimited = field.kind <= Kind.string || field.kind === Kind.message
     const packed = field.repeated && !delimited && (tag & 7) === BYTES
@@ -323,8 +323,9 @@ export class PagedJSON {
     let end = 0
     while (!r.done) {
       const tag = r.tag()
-      if (tag >> 3 > this.#field.number) break
-      this.#hasElements ||= tag >> 3 === this.#field.number
+      const field = this.#type.byNumber[tag >>> 3]
+      if (field !== undefined && field.number > this.#field.number) break
+      this.#hasElements ||= field === this.#field
       r.skip(tag & 7)
       end = r.pos
     }

@@ -99,7 +99,7 @@ export async function callViaBinding(
         Code.Unimplemented,
         `quorate: method ${method} is only available in a session`,
       )
-    checkRequestMessage(rpc, request)
+    const message = checkRequestMessage(rpc, request)
     const fields = {
       timeoutMs: 0,
       requireLeader: false,
@@ -108,7 +108,7 @@ export async function callViaBinding(
       minRevision: Number(minRevision),
     }
     const options = toCallOptions(fields)
-    const { body } = await unary(rpc, request, { ...scope, options }, PROTOBUF_ENCODING)
+    const { body } = await unary(rpc, message, { ...scope, options }, PROTOBUF_ENCODING)
     // Copy the body. Otherwise RPC would send the whole underlying buffer, which also contains
     // other callers' responses.
     return body instanceof ReadableStream ? new Response(body) : new Uint8Array(body)

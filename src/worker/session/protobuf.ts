@@ -25,10 +25,10 @@ export const PROTOBUF_ENCODING: ResponseEncoding = {
   }),
 }
 
-/** Throws an EtcdError unless `message` is a well-formed request of `rpc`. */
-export function checkRequestMessage(rpc: Rpc, message: Uint8Array): void {
+/** Returns the request to pass on. Throws an EtcdError unless it is a well-formed one of `rpc`. */
+export function checkRequestMessage(rpc: Rpc, message: Uint8Array): Uint8Array {
   checkMessageSize(message)
-  checkEncoded(rpc.request, message)
+  return checkEncoded(rpc.request, message)
 }
 
 type OptionFields = Pick<

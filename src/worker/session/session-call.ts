@@ -69,8 +69,7 @@ export class SessionCall {
     const request = this.#request
     this.#request = EMPTY
     if (this.isJSON) return requestFromJSON(rpc.request, request)
-    checkRequestMessage(rpc, request)
-    return request
+    return checkRequestMessage(rpc, request)
   }
 
   /**
@@ -97,9 +96,9 @@ export class SessionCall {
     const { rpc, requests } = this
     if (rpc === undefined || requests === null) return
     try {
-      checkRequestMessage(rpc, message)
+      const request = checkRequestMessage(rpc, message)
       // A copy, because a view would keep the whole WebSocket message in memory.
-      if (message.length > 0) requests.push(message.slice())
+      if (message.length > 0) requests.push(request.slice())
       if (isLast) requests.end()
     } catch (e) {
       this.fail(e)
