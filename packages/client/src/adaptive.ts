@@ -2,6 +2,7 @@
  * The transport for a single URL. It sends calls as HTTP requests while the call rate is low, and
  * switches to a session when the rate is high.
  */
+import { isWorker } from './caller.ts'
 import type { HTTPTransport } from './http.ts'
 import { Authenticate } from './rpc.ts'
 import type { Session } from './session.ts'
@@ -85,6 +86,8 @@ export class AdaptiveTransport implements Transport {
 
   /** Opens a session if one is needed. Never rejects, because calls can fall back to HTTP. */
   #ensureSession(token: string | undefined): Promise<void> | undefined {
+    // The client is shared between requests or Durable Objects, and a session can serve only one.
+    if (this.#session?.isForeign) return undefined
     const now = Date.now()
     if (now - this.#windowStart > 1000) {
       this.#windowStart = now
@@ -93,14 +96,14 @@ export class AdaptiveTransport implements Transport {
     const isMissing = !this.#isClosed && !this.#session?.isReady && now >= this.#retryAt
     if (!isMissing || (!this.#alwaysOn && ++this.#calls < SESSION_CALLS_PER_SECOND))
       return undefined
-    if (this.#opening === undefined) {
-      const settled = new AbortController()
-      this.#opening = sleep(OPEN_WAIT_MS, settled.signal)
-      void this.#connect(token).finally(() => {
-        this.#opening = undefined
-        settled.abort()
-      })
-    }
+    // In a Worker, the wait would never end if the request that started it ended first.
+    if (this.#opening !== undefined) return isWorker ? undefined : this.#opening
+    const settled = new AbortController()
+    this.#opening = sleep(OPEN_WAIT_MS, settled.signal)
+    void this.#connect(token).finally(() => {
+      this.#opening = undefined
+      settled.abort()
+    })
     return this.#opening
   }
 

@@ -40,7 +40,7 @@ export interface ConnectOptions extends Credentials, Platform {
    * - Default: opens a session while the call rate is high.
    *
    * In Workers the default is `false`, because a WebSocket belongs to a single request. A Durable
-   * Object can pass `true`.
+   * Object can pass `true`. If another object or request uses the client, it falls back to HTTP.
    */
   readonly session?: boolean | undefined
   /** The name of a cluster in a Quorate deployment. Omit it to use the default cluster. */

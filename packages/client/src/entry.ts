@@ -1,6 +1,6 @@
 import type { KeyValue } from './generated/messages.ts'
 import { type KeySpace, toText } from './keys.ts'
-import { type BytesJSON, jsonOfFields } from './stringify.ts'
+import { type BytesJSON, withJSON } from './stringify.ts'
 
 /** An `Entry` in JSON. The revisions and the lease ID are decimal strings. */
 export type EntryJSON = {
@@ -12,8 +12,13 @@ export type EntryJSON = {
   readonly lease: string
 }
 
-/** A key and its value at a particular revision. */
-export class Entry {
+/**
+ * A key and its value at a particular revision. It is a plain object, so you can return it over RPC
+ * or store it. Such a copy has the properties, but not the methods.
+ */
+export interface Entry {
+  /** The key decoded as UTF-8, without the client's prefix. */
+  readonly key: string
   /** The key as bytes, without the client's prefix. */
   readonly keyBytes: Uint8Array
   /** The value as bytes. Use `text()` or `json()` to decode it. */
@@ -27,20 +32,6 @@ export class Entry {
   /** The ID of the lease that the key is attached to, or 0n if it has none. */
   readonly lease: bigint
 
-  constructor(space: KeySpace, kv: KeyValue) {
-    this.keyBytes = space.strip(kv.key)
-    this.value = kv.value
-    this.revision = kv.mod_revision
-    this.createRevision = kv.create_revision
-    this.version = Number(kv.version)
-    this.lease = kv.lease
-  }
-
-  /** The key decoded as UTF-8, without the client's prefix. */
-  get key(): string {
-    return toText(this.keyBytes)
-  }
-
   /**
    * Returns the value decoded as UTF-8.
    *
@@ -48,9 +39,7 @@ export class Entry {
    * for (const flag of await q.getAll({ prefix: 'flags/' })) console.log(flag.key, flag.text())
    * ```
    */
-  text(): string {
-    return toText(this.value)
-  }
+  text(): string
 
   /**
    * Parses the value as JSON. The result is not validated against `T`. Throws a `SyntaxError` that
@@ -61,13 +50,7 @@ export class Entry {
    * const cpu = entry?.json<Limits>().cpu
    * ```
    */
-  json<T = unknown>(): T {
-    try {
-      return JSON.parse(this.text()) as T
-    } catch (cause) {
-      throw new SyntaxError(`the value of key ${JSON.stringify(this.key)} is not JSON`, { cause })
-    }
-  }
+  json<T = unknown>(): T
 
   /**
    * Returns the whole entry in the form that `JSON.stringify` writes. To parse the value, use
@@ -77,9 +60,36 @@ export class Entry {
    * JSON.stringify(await q.get('flags/dark')) // {"key":"flags/dark","value":"on",...}
    * ```
    */
-  toJSON(): EntryJSON {
-    return jsonOfFields(this) as EntryJSON
+  toJSON(): EntryJSON
+}
+
+function text(this: Entry): string {
+  return toText(this.value)
+}
+
+function json(this: Entry): unknown {
+  try {
+    return JSON.parse(this.text())
+  } catch (cause) {
+    throw new SyntaxError(`the value of key ${JSON.stringify(this.key)} is not JSON`, { cause })
   }
+}
+
+export function toEntry(space: KeySpace, kv: KeyValue): Entry {
+  const keyBytes = space.strip(kv.key)
+  const entry = {
+    key: toText(keyBytes),
+    keyBytes,
+    value: kv.value,
+    revision: kv.mod_revision,
+    createRevision: kv.create_revision,
+    version: Number(kv.version),
+    lease: kv.lease,
+  }
+  // Workers refuse to clone an instance of a class, but skip properties that are not enumerable.
+  Object.defineProperty(entry, 'text', { value: text })
+  Object.defineProperty(entry, 'json', { value: json })
+  return withJSON(entry) as Entry
 }
 
 /**

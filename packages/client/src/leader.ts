@@ -1,6 +1,6 @@
 /** Reads and observes the leader of an election. Loaded on first use. */
 import type { Caller, CallOptions } from './caller.ts'
-import { Entry } from './entry.ts'
+import { type Entry, toEntry } from './entry.ts'
 import { toError } from './errors.ts'
 import type { KeySpace } from './keys.ts'
 import { ALL_WAITERS, assertWaiter, OLDEST } from './lock.ts'
@@ -18,7 +18,7 @@ export async function readLeader(
   const response = await caller.call(Range, request, options)
   const [kv] = response.kvs
   assertWaiter(queue, kv)
-  const leader = kv === undefined ? null : new Entry(queue, kv)
+  const leader = kv === undefined ? null : toEntry(queue, kv)
   return { leader, revision: revisionOf(response) }
 }
 

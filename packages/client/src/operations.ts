@@ -24,7 +24,7 @@ import {
   REVISION,
   settings,
 } from './check.ts'
-import { Entry } from './entry.ts'
+import { type Entry, toEntry } from './entry.ts'
 import type {
   Compare,
   DeleteRangeResponse,
@@ -142,11 +142,11 @@ export function idOf(lease: LeaseLike): bigint {
 }
 
 function entryOf(space: KeySpace, kv: KeyValue | undefined): Entry | null {
-  return kv === undefined ? null : new Entry(space, kv)
+  return kv === undefined ? null : toEntry(space, kv)
 }
 
 export function entriesOf(space: KeySpace, response: RangeResponse): Entries {
-  const entries = response.kvs.map((kv) => new Entry(space, kv))
+  const entries = response.kvs.map((kv) => toEntry(space, kv))
   return Object.assign(entries, { revision: revisionOf(response), count: Number(response.count) })
 }
 
@@ -257,7 +257,7 @@ function remove(keys: Bytes | Range, options: DeleteOptions = {}): Operation<Del
       withJSON({
         revision: revisionOf(response),
         deleted: Number(response.deleted),
-        previous: response.prev_kvs.map((kv) => new Entry(space, kv)),
+        previous: response.prev_kvs.map((kv) => toEntry(space, kv)),
       }),
   }
 }

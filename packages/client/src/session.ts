@@ -46,6 +46,7 @@ export class Session {
   #isOpen = false
   #isClosed = false
   #isDraining = false
+  #isForeign = false
   #token: string | undefined
   #nextId = 1
   #batch = emptyBatch()
@@ -92,6 +93,11 @@ export class Session {
   /** Whether the session accepts new calls. */
   get isReady(): boolean {
     return this.#isOpen && !this.#isClosed && !this.#isDraining
+  }
+
+  /** In Workers, whether a request or Durable Object that does not own the socket has used it. */
+  get isForeign(): boolean {
+    return this.#isForeign
   }
 
   call<Request, Response>(
@@ -198,11 +204,30 @@ export class Session {
     const message = this.#batch
     this.#batch = emptyBatch()
     this.#bytes = 0
+    const bytes = encode(wire.ClientMessage, message) as Uint8Array<ArrayBuffer>
+    const isSent = this.#use((socket) => socket.send(bytes))
     for (const { id = 0 } of message.calls) {
       const call = this.#calls.get(id)
-      if (call !== undefined) call.isSent = true
+      if (call === undefined) continue
+      call.isSent = isSent
+      if (isSent) continue
+      this.#calls.delete(id)
+      call.listener.onEnd(new QuorateError('UNAVAILABLE', 'the session belongs to another request'))
     }
-    this.#socket.send(encode(wire.ClientMessage, message) as Uint8Array<ArrayBuffer>)
+  }
+
+  /**
+   * Reports whether the socket could be used. In Workers, it throws in every request or Durable
+   * Object except the one that opened it. The session then only finishes the calls of that one.
+   */
+  #use(action: (socket: WebSocket) => void): boolean {
+    try {
+      action(this.#socket)
+      return true
+    } catch {
+      this.#isForeign = this.#isDraining = true
+      return false
+    }
   }
 
   #onMessage(data: unknown): void {
@@ -265,7 +290,7 @@ export class Session {
     this.#cancelIdleTimer()
     this.#watchdog.stop()
     this.#onOpened(false)
-    this.#socket.close()
+    this.#use((socket) => socket.close())
     for (const { listener, isSent } of this.#calls.values())
       listener.onEnd(
         new QuorateError('UNAVAILABLE', error, { outcome: isSent ? 'unknown' : 'not done' }),

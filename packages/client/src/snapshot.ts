@@ -1,6 +1,6 @@
 /** Loads the copies behind `q.cached`, and decides which of two copies to keep. */
 import type { Caller, LastWrite } from './caller.ts'
-import { Entry } from './entry.ts'
+import { type Entry, toEntry } from './entry.ts'
 import type { QuorateError } from './errors.ts'
 import type { RangeResponse } from './generated/messages.ts'
 import { type Bytes, compareBytes, type KeySpace } from './keys.ts'
@@ -163,7 +163,7 @@ export function contentOf(
   { header, kvs }: RangeResponse,
   unchanged?: Content,
 ): Content {
-  const entries = kvs.map((kv) => new Entry(space, kv))
+  const entries = kvs.map((kv) => toEntry(space, kv))
   return {
     entries: unchanged?.entries ?? new Map(entries.map((entry) => [entry.key, entry])),
     count: unchanged?.count ?? kvs.length,

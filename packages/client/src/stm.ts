@@ -2,7 +2,7 @@
 
 import type { Caller, CallOptions } from './caller.ts'
 import { BYTES, check, LEASE, settings } from './check.ts'
-import { Entry } from './entry.ts'
+import { type Entry, toEntry } from './entry.ts'
 import { QuorateError } from './errors.ts'
 import type { KeyValue } from './generated/messages.ts'
 import { type Bytes, type KeySpace, toBytes } from './keys.ts'
@@ -67,7 +67,7 @@ export class TransactionContext {
       state = this.#prefetched.get(name) ?? { key: fullKey, kv: await this.#read(fullKey) }
       this.#reads.set(name, state)
     }
-    return state.kv === undefined ? null : new Entry(this.#space, state.kv)
+    return state.kv === undefined ? null : toEntry(this.#space, state.kv)
   }
 
   /**

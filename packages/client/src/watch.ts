@@ -1,6 +1,6 @@
 /** Watches that resume after a lost connection, without missing or repeating an event. */
 import type { Caller } from './caller.ts'
-import { Entry } from './entry.ts'
+import { type Entry, toEntry } from './entry.ts'
 import { cancellationError, codeFromGoName, QuorateError, serverError, toError } from './errors.ts'
 import type {
   Event,
@@ -294,8 +294,8 @@ export class Watcher implements AsyncIterable<Change> {
 }
 
 export function toChange(space: KeySpace, { type, kv, prev_kv }: Event): Change {
-  const entry = new Entry(space, kv as KeyValue)
-  const previous = prev_kv === undefined ? null : new Entry(space, prev_kv)
+  const entry = toEntry(space, kv as KeyValue)
+  const previous = prev_kv === undefined ? null : toEntry(space, prev_kv)
   const { key, keyBytes, revision } = entry
   const common = { key, keyBytes, revision, previous }
   return withJSON<Change>(

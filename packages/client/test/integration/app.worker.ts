@@ -1,9 +1,48 @@
 /** An app Worker that creates its client at module scope, as docs/reference/client.md describes. */
-import { env } from 'cloudflare:workers'
+import { DurableObject, env } from 'cloudflare:workers'
 import { type Client, connect, op } from '../../src/index.ts'
 
 const { URL: url, PASSWORD: password } = env as unknown as Readonly<Record<string, string>>
 const q = connect({ url, username: 'root', password })
+const { ROOMS } = env as unknown as { readonly ROOMS: DurableObjectNamespace<Room> }
+
+/** Clients with a session, by name. Requests and objects share them. */
+const shared = new Map<string, Client>()
+
+/** Writes `key`, and returns its version as a watch reports it. */
+async function writeWithSession(key: string): Promise<number | undefined> {
+  // The client would retry a stalled attempt after a third of this time, long after the test.
+  const client =
+    shared.get(key) ?? connect({ url, username: 'root', password, session: true, timeout: 1e7 })
+  shared.set(key, client)
+  const watcher = client.watch(key)
+  await Promise.all([watcher.started, client.get(key)])
+  await client.put(key, '')
+  for await (const { entry } of watcher) return entry?.version
+}
+
+export class Room extends DurableObject {
+  write(key: string) {
+    return writeWithSession(key)
+  }
+
+  /** Returns results that have been through the object's storage. */
+  async results(key: string): Promise<unknown> {
+    const keys = { prefix: key }
+    await q.put(key, 'old')
+    const results = {
+      put: await q.put(key, 'new', { previous: true }),
+      get: await q.get(key),
+      getAll: await q.getAll(keys),
+      page: (await q.list(keys).pages().next()).value,
+      txn: await q.txn().then(op.get(key)).commit(),
+      history: await q.history(key),
+      snapshot: await q.cached(key).snapshot(),
+    }
+    await this.ctx.storage.put('results', results)
+    return [results, await this.ctx.storage.get('results')]
+  }
+}
 
 const routes: Readonly<Record<string, (q: Client, key: string) => Promise<unknown>>> = {
   async keys(q, key) {
@@ -21,6 +60,22 @@ const routes: Readonly<Record<string, (q: Client, key: string) => Promise<unknow
     const before = Number((await q.get(`count/${key}`).text()) ?? 0)
     await q.put(`count/${key}`, String(before + 1), { if: lock.guard() })
     return before
+  },
+  async objects(_, key) {
+    const versions = []
+    for (const name of 'aabab') versions.push(await ROOMS.getByName(name).write(key))
+    return versions
+  },
+  session: (_, key) => writeWithSession(key),
+  async results(_, key) {
+    const copies = await ROOMS.getByName('a').results(key)
+    const readable = (_: string, value: unknown) => {
+      if (value instanceof Uint8Array) return new TextDecoder().decode(value)
+      if (value instanceof Map) return [...value.values()]
+      if (Array.isArray(value) && 'count' in value) return { ...value }
+      return typeof value === 'bigint' ? 'bigint' : value
+    }
+    return JSON.parse(JSON.stringify(copies, readable))
   },
   async txn(q, key) {
     const done = await q.if(key, 'version', '==', 0).then(op.put(key, 'x')).commit()

@@ -42,7 +42,12 @@ const config :Workerd.Config = (
     (name = "app", worker = (
       modules = [(name = "app.js", esModule = embed "app.js")],
       compatibilityDate = "2026-01-01",
-      bindings = [(name = "URL", text = "${server.url}"), (name = "PASSWORD", text = "${password}")])),
+      durableObjectNamespaces = [(className = "Room", uniqueKey = "room")],
+      durableObjectStorage = (inMemory = void),
+      bindings = [
+        (name = "ROOMS", durableObjectNamespace = "Room"),
+        (name = "URL", text = "${server.url}"),
+        (name = "PASSWORD", text = "${password}")])),
     (name = "internet", network = (allow = ["private", "public"]))],
   sockets = [(name = "http", address = "127.0.0.1:0", http = (), service = "app")]);
 `
@@ -92,4 +97,30 @@ test('an aborted request does not affect later requests', async () => {
     await fetch(`${app}/lock/cut`, { signal }).catch(() => {})
   }
   expect(await callApp('keys/after')).toEqual({ result: 'on' })
+})
+
+test('a client with a session does not stall if Durable Objects share it', async () => {
+  expect(await callApp('objects/by-objects')).toEqual({ result: [1, 2, 3, 4, 5] })
+})
+
+test('a client with a session does not stall if requests share it', async () => {
+  for (const result of [1, 2, 3]) expect(await callApp('session/in-turn')).toEqual({ result })
+  const many = await Promise.all(Array.from({ length: 10 }, () => callApp('session/at-once')))
+  expect(many).toEqual(many.map(() => ({ result: expect.any(Number) })))
+  expect(await callApp('session/at-once')).toEqual({ result: 11 })
+})
+
+test('results survive RPC and storage', async () => {
+  const entry = { key: 'cloned', keyBytes: 'cloned', value: 'new', revision: 'bigint', version: 2 }
+  const previous = { key: 'cloned', value: 'old' }
+  const results = {
+    put: { previous },
+    get: entry,
+    getAll: { 0: entry, count: 1, revision: 'bigint' },
+    page: { 0: entry },
+    txn: { results: [entry] },
+    history: { revisions: [{ changes: [{ entry, previous }] }, {}] },
+    snapshot: { entries: [entry], stale: false },
+  }
+  expect(await callApp('results/cloned')).toMatchObject({ result: [results, results] })
 })
