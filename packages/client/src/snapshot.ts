@@ -42,7 +42,8 @@ export interface CachedOptions {
 export interface CacheSnapshot {
   /**
    * The entries in key order, by key without the client's prefix. The cache returns the same map
-   * for as long as the entries are unchanged, so you can use it to memoize derived values.
+   * for as long as the entries are unchanged, and the same entry for as long as its key is, so you
+   * can use either to memoize derived values.
    */
   readonly entries: ReadonlyMap<string, Entry>
   /** The cluster's revision when the entries were last read or found to be unchanged. */
@@ -186,26 +187,34 @@ export function mergeCopies(current: Copy | undefined, { replaces, ...next }: Co
   const keepsOld = isSameCluster
     ? old.revision > received.revision && old !== replaces
     : later === current
-  const entries = keepsOld || hasSameEntries(old, received) ? old.entries : received.entries
   return {
     ...later,
-    content: keepsOld ? old : { ...received, entries },
+    content: keepsOld ? old : { ...received, entries: reuse(old.entries, received.entries) },
     writeId: isSameCluster ? Math.max(current.writeId, next.writeId) : later.writeId,
   }
 }
 
-function hasSameEntries({ entries: a }: Content, { entries: b }: Content): boolean {
-  if (a === b) return true
-  if (a.size !== b.size) return false
+/** Returns `received`, reusing each unchanged entry of `old`, or `old` itself if all are. */
+function reuse(old: Content['entries'], received: Content['entries']): Content['entries'] {
+  if (old === received) return old
+  let isSame = old.size === received.size
+  const entries = new Map(received)
+  for (const [key, entry] of received) {
+    const other = old.get(key)
+    if (other !== undefined && isSameEntry(other, entry)) entries.set(key, other)
+    else isSame = false
+  }
+  return isSame ? old : entries
+}
+
+function isSameEntry(a: Entry, b: Entry): boolean {
   // Revisions are not enough, because a restored cluster reuses them.
-  return [...a].every(([key, entry]) => {
-    const other = b.get(key)
-    return (
-      other?.revision === entry.revision &&
-      other.createRevision === entry.createRevision &&
-      other.version === entry.version &&
-      other.lease === entry.lease &&
-      compareBytes(other.value, entry.value) === 0
-    )
-  })
+  return (
+    a.revision === b.revision &&
+    a.createRevision === b.createRevision &&
+    a.version === b.version &&
+    a.lease === b.lease &&
+    compareBytes(a.keyBytes, b.keyBytes) === 0 &&
+    compareBytes(a.value, b.value) === 0
+  )
 }

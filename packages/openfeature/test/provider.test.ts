@@ -1,4 +1,5 @@
 /** The provider behind the real OpenFeature SDK, against the real edge and a real member. */
+import { createRequire } from 'node:module'
 import { OpenFeature } from '@openfeature/server-sdk'
 import { connect } from '@quorate/client'
 import { afterEach, expect, test, vi } from 'vitest'
@@ -100,6 +101,30 @@ test('a percentage rollout is stable for each user, and is evaluated from memory
   expect(network.calls).toBe(calls)
 })
 
+// If an upgrade of flagd-core fails this test, it would move users within every running rollout.
+// Do not record new buckets without a major release that says so.
+test.each([
+  ['user-', '6951323932989419191310953578262785506109'],
+  ['café-', '0451548726629465944303023439269002298134'],
+  ['用户-', '3078757747643354712787316046866006035334'],
+  ['🙂-', '4187557534148215286185542506109140307159'],
+])('the users %s0 to 39 stay in their recorded buckets', async (stem, buckets) => {
+  const digits = [...'0123456789']
+  const variants = Object.fromEntries(digits.map((digit) => [digit, digit]))
+  const targeting = { fractional: digits.map((digit) => [digit, 10]) }
+  const split = { state: 'ENABLED', variants, defaultVariant: '0', targeting }
+  const { client } = await setUp({ split })
+  const evaluations = Array.from({ length: 40 }, (_, i) =>
+    client.getStringValue('split', '?', { targetingKey: `${stem}${i}` }),
+  )
+  expect((await Promise.all(evaluations)).join('')).toBe(buckets)
+})
+
+test('flagd-core is pinned, so that an install cannot move users either', () => {
+  const { dependencies } = createRequire(import.meta.url)('../package.json')
+  expect(dependencies['@openfeature/flagd-core']).toMatch(/^\d+\.\d+\.\d+$/)
+})
+
 test.each([
   ['is not JSON', 'on'],
   ['has no state', { variants: { on: true }, defaultVariant: 'on' }],
@@ -119,9 +144,13 @@ test.each([
   expect(await client.getBooleanValue('bad', true)).toBe(false)
 })
 
-test('logs a malformed flag once, not on every evaluation', async () => {
-  const { client, logger } = await setUp({ bad: 'on' })
-  for (let i = 0; i < 3; i++) await client.getBooleanValue('bad', false)
+test('parses and logs a malformed flag once, even if other flags change', async () => {
+  const { q, client, logger } = await setUp({ bad: 'on' })
+  for (let i = 0; i < 3; i++) {
+    await q.put('flags/other', String(i))
+    expect(await client.getNumberValue('other', -1)).toBe(i)
+    await client.getBooleanValue('bad', false)
+  }
   expect(logger.error.mock.calls).toEqual([[expect.stringContaining('flag "bad" is malformed')]])
 })
 
