@@ -37,6 +37,38 @@ export type ConfigPatch<Input> = {
   readonly [Field in keyof Input]?: Frozen<Exclude<Input[Field], undefined>> | typeof RESET
 }
 
+/**
+ * The argument of the function that you pass to `config.set`: the schema's input, in which the
+ * properties that have a default are present.
+ */
+export type ConfigInput<Input, Output> = Input extends readonly unknown[]
+  ? { readonly [Index in keyof Input]: ConfigInput<Input[Index], Property<Output, number>> }
+  : Input extends Readonly<Record<string, unknown>>
+    ? {
+        readonly [Key in keyof Input as Key extends Defined<Input, Output>
+          ? never
+          : Key]: ConfigInput<Input[Key], Property<Output, Key>>
+      } & {
+        readonly [Key in Defined<Input, Output>]: ConfigInput<
+          Exclude<Input[Key], undefined>,
+          Property<Output, Key>
+        >
+      }
+    : Input
+
+/** The type of a property of `T`, or undefined if `T` is an object without that property. */
+type Property<T, Key> = T extends null | undefined
+  ? never
+  : Key extends keyof T
+    ? T[Key]
+    : undefined
+
+/** The keys of `Input` that the output always has. */
+type Defined<Input, Output> = keyof {
+  [Key in keyof Input as undefined extends Property<Output, Key> ? never : Key]: true
+} &
+  keyof Input
+
 /** The result of `config.snapshot`. */
 export interface ConfigSnapshot<Output> {
   /** The configuration, as `config.get` returns it. */

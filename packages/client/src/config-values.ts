@@ -68,11 +68,10 @@ export async function validate<Output>(
   ]
   if (issues.length > 0) return { issues }
   const result = await run(schema, input)
-  if (!result.issues) freeze(result.value)
-  return result
+  return result.issues ? result : { value: frozenCopy(result.value) }
 }
 
-function parse(fields: StoredFields) {
+export function parse(fields: StoredFields) {
   const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: false })
   const input: Record<string, unknown> = {}
   const malformed = new Map<string, ConfigIssue>()
@@ -91,7 +90,7 @@ function parse(fields: StoredFields) {
 }
 
 /** Runs the validator. An exception, such as one from a transform, becomes an issue. */
-async function run<Output>(
+export async function run<Output>(
   schema: ConfigSchema<unknown, Output>,
   input: object,
 ): Promise<Validation<Output>> {
@@ -145,12 +144,31 @@ async function undeclared(
   return unread
 }
 
-/** Freezes arrays and plain objects at every depth. Freezing could break a class instance. */
-function freeze(root: unknown): void {
-  const values = new Set([root])
-  for (const value of values)
-    if (Array.isArray(value) || isPlain(value))
-      for (const item of Object.values(Object.freeze(value))) values.add(item)
+/**
+ * Copies arrays and plain objects at every depth, and freezes the copies. The originals may belong
+ * to the app, if a default or a transform returns them. Freezing could break a class instance.
+ */
+function frozenCopy<T>(root: T): T {
+  const copies = new Map<object, object>()
+  const copyOf = (value: unknown): unknown => {
+    if (!Array.isArray(value) && !isPlain(value)) return value
+    if (!copies.has(value))
+      copies.set(
+        value,
+        Object.setPrototypeOf(Array.isArray(value) ? [] : {}, Object.getPrototypeOf(value)),
+      )
+    return copies.get(value)
+  }
+  const result = copyOf(root) as T
+  for (const [original, copy] of copies) {
+    for (const key of Reflect.ownKeys(original)) {
+      const property = Object.getOwnPropertyDescriptor(original, key) as PropertyDescriptor
+      if ('value' in property) property.value = copyOf(property.value)
+      Object.defineProperty(copy, key, property)
+    }
+    Object.freeze(copy)
+  }
+  return result
 }
 
 /**

@@ -8,6 +8,7 @@ import {
   type ConfigSchema,
   RESET,
 } from './config-types.ts'
+import { runUpdate } from './config-update.ts'
 import {
   fieldsOf,
   isFieldName,
@@ -105,9 +106,13 @@ async function commitUpdate<Output>(
     const current = await validate(schema, stored)
     if (current.issues)
       throw new ConfigError('FAILED_PRECONDITION', `${summary}, which is invalid`, current.issues)
-    const patch = (update as (value: unknown) => object)(current.value)
-    PLAIN(patch, 'set: the result of the function')
-    return encode(patch, summary)
+    const changed = await runUpdate(schema, stored, current.value, (value) => {
+      const patch = (update as (value: unknown) => object)(value)
+      PLAIN(patch, 'set: the result of the function')
+      checkPatch(patch, summary)
+      return patch
+    })
+    return encode(changed, summary)
   }
   const age = stopwatch()
   for (let conflicts = 1; ; conflicts++) {
@@ -152,15 +157,14 @@ async function validateChanges<Output>(
 }
 
 function encode(patch: object, summary: string): Changes {
-  const changes = new Map<string, Uint8Array | null>()
-  const issues: ConfigIssue[] = []
-  for (const [name, value] of Object.entries(patch)) {
-    const issue = patchIssue(name, value)
-    if (issue) issues.push(issue)
-    else changes.set(name, value === RESET ? null : toBytes(JSON.stringify(value)))
-  }
+  checkPatch(patch, summary)
+  const encoded = (value: unknown) => (value === RESET ? null : toBytes(JSON.stringify(value)))
+  return new Map(Object.entries(patch).map(([name, value]) => [name, encoded(value)]))
+}
+
+function checkPatch(patch: object, summary: string): void {
+  const issues = Object.entries(patch).flatMap(([name, value]) => patchIssue(name, value) ?? [])
   if (issues.length > 0) throw new ConfigError('INVALID_ARGUMENT', summary, issues)
-  return changes
 }
 
 function patchIssue(name: string, value: unknown): ConfigIssue | undefined {

@@ -17,6 +17,7 @@ import {
 import type { ConfigReader } from './config-reader.ts'
 import type {
   ConfigError,
+  ConfigInput,
   ConfigPatch,
   ConfigResult,
   ConfigSnapshot,
@@ -83,7 +84,7 @@ export class Config<Input, Output = Input> {
 
   /**
    * Returns the configuration from memory, with the schema's defaults and transforms applied. The
-   * value is frozen, because all callers share it.
+   * value is a frozen copy, because all callers share it.
    *
    * If the stored configuration is invalid, this returns the last valid one that it has read. If
    * there is none, it rejects with a `ConfigError`.
@@ -120,8 +121,9 @@ export class Config<Input, Output = Input> {
    * Changes the fields in `patch` atomically. It validates the patch together with the current
    * values of the other fields, and rejects with a `ConfigError` if the result would be invalid.
    *
-   * To compute the patch from the current configuration, pass a function. It runs again if another
-   * client writes first, so it should have no side effects.
+   * To compute the patch from the current configuration, pass a function. It receives the stored
+   * values and the defaults, before any transform, and only what it changes is written. It runs
+   * again if another client writes first, so it should have no side effects.
    *
    * ```ts
    * await config.set({ checkout: false }, { settle: true, message: 'Payment provider is down' })
@@ -130,7 +132,7 @@ export class Config<Input, Output = Input> {
    * ```
    */
   async set(
-    patch: ConfigPatch<Input> | ((current: Frozen<Output>) => ConfigPatch<Input>),
+    patch: ConfigPatch<Input> | ((current: ConfigInput<Input, Output>) => ConfigPatch<Input>),
     options: CommitOptions = {},
   ): Promise<ConfigResult<Output>> {
     check('set', arguments, { patch: PATCH, options: COMMIT_OPTIONS })

@@ -13,6 +13,7 @@ export type {
 export type { Config, ConfigOptions } from './config.ts'
 export {
   ConfigError,
+  type ConfigInput,
   type ConfigIssue,
   type ConfigPatch,
   type ConfigResult,

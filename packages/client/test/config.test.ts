@@ -7,6 +7,7 @@ import { Deployment, LOCAL_ORIGIN } from '../../../test/worker/deployment.ts'
 import { discardCopies } from '../src/cached.ts'
 import {
   ConfigError,
+  type ConfigInput,
   type ConfigOptions,
   type ConfigSchema,
   connect,
@@ -197,6 +198,29 @@ describe('reads', () => {
     expect(value.pattern.test('a')).toBe(true)
   })
 
+  test("freeze a copy of the app's own objects, whatever their shape", async () => {
+    const backend = { failures: 0, hosts: ['a'], peers: [] as unknown[] }
+    backend.peers.push(backend)
+    const tags = ['x']
+    const { config } = setUp(
+      v.object({
+        backend: v.pipe(
+          v.optional(v.string(), 'eu'),
+          v.transform(() => backend),
+        ),
+        tags: v.optional(v.unknown(), tags),
+      }),
+    )
+    const { value } = await config.set(() => ({}))
+    for (const copy of [value, await config.get()]) {
+      expect(copy).toEqual({ backend, tags })
+      expect([copy.backend, copy.backend.hosts, copy.tags].map(Object.isFrozen)).not.toContain(
+        false,
+      )
+    }
+    expect([backend, backend.hosts, tags].map(Object.isFrozen)).not.toContain(true)
+  })
+
   test.each([
     ['has the wrong type', '"many"', ['rateLimit']],
     ['is not JSON', 'many', ['rateLimit']],
@@ -380,6 +404,128 @@ describe('set', () => {
     await config.set({ checkout: false })
     expect(await stored()).toEqual({ 'tenants/a/checkout': 'false' })
     expect((await config.get()).checkout).toBe(false)
+  })
+})
+
+describe('set with a function', () => {
+  const SECONDS = z.number().transform((seconds) => seconds * 1000)
+  const UPSTREAM = z.object({ timeout: SECONDS.prefault(5), retries: z.number().default(1) })
+  const SCHEMA = z.object({
+    upstream: UPSTREAM.prefault({}),
+    backups: z.array(UPSTREAM).default([]),
+    limit: z.number().default(10),
+    port: z.string().transform(Number).default(80),
+    note: z.string().optional(),
+  })
+
+  test('receives the input type, in which only the properties without a default are optional', () => {
+    type Current = ConfigInput<z.input<typeof SCHEMA>, z.output<typeof SCHEMA>>
+    expectTypeOf<Current['port']>().toEqualTypeOf<string>()
+    expectTypeOf<Current['note']>().toEqualTypeOf<string | undefined>()
+    expectTypeOf<Current['backups'][number]['retries']>().toEqualTypeOf<number>()
+    type Counts = Record<string, { n?: number }>
+    type Filled = ConfigInput<Counts, Record<string, { n: number }>>
+    expectTypeOf<Filled[string]['n']>().toEqualTypeOf<number>()
+  })
+
+  test('builds on a default, and stores no other', async () => {
+    const { config, stored } = setUp(SCHEMA)
+    await config.set(({ limit, upstream, backups }) => ({
+      limit: limit + 1,
+      upstream: { ...upstream, retries: upstream.retries + 1 },
+      backups,
+    }))
+    expect(await stored()).toEqual({ 'app/limit': '11', 'app/upstream': '{"retries":2}' })
+  })
+
+  test('stores a chosen value that equals the default', async () => {
+    const { config, stored } = setUp(SCHEMA)
+    await config.set(() => ({ limit: 10 }))
+    expect(await stored()).toEqual({ 'app/limit': '10' })
+  })
+
+  test('does not write the fields that it passes on, including those of a newer app', async () => {
+    const { config, other } = setUp(ZOD)
+    await other.put('app/rateLimit', '5.0')
+    await other.put('app/newer', '1')
+    await config.set(({ extra: _, ...current }) => ({ ...current, checkout: false }))
+    const [latest] = (await config.history()).revisions
+    expect(latest?.changes.map(({ key }) => key)).toEqual(['checkout'])
+  })
+
+  test('fails if it reads a transformed default, until a value is stored', async () => {
+    const { config, stored } = setUp(SCHEMA)
+    const longer = () =>
+      config.set(({ upstream }) => ({ upstream: { timeout: upstream.timeout + 1 } }))
+    expect(await rejectedPaths(longer())).toEqual([['upstream', 'timeout']])
+    expect(await rejectedPaths(config.set(({ port }) => ({ note: port })))).toEqual([['port']])
+    expect(await stored()).toEqual({})
+    await config.set(({ upstream }) => ({ upstream: { ...upstream, timeout: 7 } }))
+    expect((await longer()).value.upstream).toEqual({ timeout: 8000, retries: 1 })
+  })
+
+  test('fails if it changes its argument', async () => {
+    const { config, stored } = setUp(SCHEMA)
+    await config.set({ backups: [{}] })
+    const changes: ((current: z.output<typeof SCHEMA>) => unknown)[] = [
+      (current) => current.limit++,
+      (current) => current.upstream.retries++,
+      (current) => current.backups.pop(),
+    ]
+    for (const change of changes) {
+      const update = (current: object) => (change(current as never) ? current : {})
+      await expect(config.set(update)).rejects.toThrow(TypeError)
+    }
+    expect(await stored()).toEqual({ 'app/backups': '[{}]' })
+  })
+
+  test('keeps the rest of a default object, and a default that depends on the change', async () => {
+    const variant = <Kind extends string>(kind: Kind, port: number) =>
+      z.object({ kind: z.literal(kind), port: z.number().default(port) })
+    const { config, stored } = setUp(
+      z.object({
+        size: z.object({ x: z.number().default(0), y: z.number() }).default({ x: 1, y: 2 }),
+        server: z.discriminatedUnion('kind', [variant('http', 80), variant('https', 443)]),
+      }),
+    )
+    await config.set({ server: { kind: 'http' } })
+    await config.set(({ size, server }) => ({
+      size: { ...size, y: 3 },
+      server: { ...server, kind: 'https' },
+    }))
+    expect(await stored()).toEqual({
+      'app/size': '{"x":1,"y":3}',
+      'app/server': '{"kind":"https","port":80}',
+    })
+  })
+
+  test('works if the schema renames fields, derives others, or returns an instance', async () => {
+    const fields = z.object({ seconds: z.number(), isOn: z.boolean().default(true) })
+    const circular: Record<string, unknown> = {}
+    circular.self = circular
+    const derive = ({ seconds, isOn }: z.output<typeof fields>) => ({
+      ms: seconds * 1000,
+      isOn,
+      circular,
+    })
+    const instance = (value: z.output<typeof fields>) => Object.assign(new Date(0), derive(value))
+    for (const transform of [derive, instance]) {
+      const { config, stored } = setUp(fields.transform(transform))
+      await config.set({ seconds: 2 })
+      await config.set((c) => ({ ...c, seconds: c.seconds + 1, isOn: !c.isOn }))
+      expect(await stored()).toEqual({ 'app/seconds': '3', 'app/isOn': 'false' })
+    }
+  })
+
+  test('runs the schema a bounded number of times for a long list', async () => {
+    const validated = vi.fn(() => true)
+    const { config } = setUp(SCHEMA.refine(validated))
+    await config.set({ backups: Array(500).fill({}) })
+    const { value } = await config.set(({ backups }) => ({
+      backups: backups.map((backup) => ({ ...backup, retries: backup.retries + 1 })),
+    }))
+    expect(value.backups).toEqual(Array(500).fill({ timeout: 5000, retries: 2 }))
+    expect(validated.mock.calls.length).toBeLessThan(250)
   })
 })
 
