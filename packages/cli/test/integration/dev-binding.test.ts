@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, test } from 'vitest'
+import { listeningPorts, unguardedRequests } from '../../../../test/harness/listeners.ts'
 import { root, temporaryDir } from '../../../../test/harness/processes.ts'
 import { quorate } from '../../bin/vite.js'
 
@@ -78,6 +79,25 @@ test('an app reads seeded data through its binding, also after losing a region',
   expect(await once(child, 'exit')).toEqual([0, null])
   await expect.poll(() => existsSync(entry), { timeout: 120_000 }).toBe(false)
 }, 600_000)
+
+test.each([
+  ['in strict mode, with a replica', ['--strict', '--replicas', 'apac', '--rtt', 'world:weur']],
+  ['without the gRPC proxy', ['--together', '--no-grpc']],
+])(
+  'every listener rejects a foreign web page %s',
+  async (_, flags) => {
+    const args = [CLI, 'dev', '--port', '0', ...flags, '--', 'sh', '-c', 'echo started; exec cat']
+    const child = spawn('node', args, { ...createProject(), stdio: ['pipe', 'pipe', 'inherit'] })
+    onTestFinished(async () => void (child.kill() && (await once(child, 'exit'))))
+    let output = ''
+    child.stdout.on('data', (text) => (output += text))
+    await expect.poll(() => output, { timeout: 240_000 }).toContain('started')
+    const ports = listeningPorts(child.pid ?? 0)
+    expect(ports).toContain(Number(/127\.0\.0\.1:(\d+)/.exec(output)?.[1]))
+    expect(await unguardedRequests(ports)).toEqual([])
+  },
+  600_000,
+)
 
 test("a root password turns bindings off, and the command's exit code is returned", async () => {
   const { cwd, env } = createProject()

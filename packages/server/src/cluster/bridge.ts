@@ -42,11 +42,44 @@ export class QuorateBinding extends WorkerEntrypoint {
   }
 }
 
-export default { fetch: () => new Response(null, { status: 404 }) }
+export default { fetch: () => new Response(null, { status: 403 }) }
 `
 
-/** Ends Wrangler when this process exits, even by SIGKILL. Wrangler then removes its entry. */
-const EXIT_WITH_PARENT = `data:text/javascript,process.on('disconnect', () => process.exit())`
+/**
+ * Runs Wrangler without the listeners that accept any web page: workerd's inspector, which can run
+ * code in the Worker, and the proxy in front of the Worker. No flag turns them off. The API that
+ * can, `unstable_startWorker`, does not know the location of the dev registry.
+ */
+const LAUNCHER = `const [main, config] = process.argv.slice(2)
+const { unstable_dev, unstable_DevEnv } = require(main)
+// This also happens if the cluster is ended with SIGKILL. Wrangler then removes its entry.
+process.on('disconnect', () => process.exit())
+
+function fail(error) {
+  console.error(error)
+  process.exit(1)
+}
+const UNSUPPORTED = 'cannot turn off the inspector of this Wrangler. Update Wrangler and Quorate, or pass --no-service.'
+
+const devEnv = new unstable_DevEnv()
+const controller = Object.getPrototypeOf(devEnv.config)
+const { set } = controller
+controller.set = function (input, ...rest) {
+  return set.call(this, { ...input, dev: { ...input.dev, inspector: false } }, ...rest)
+}
+Object.assign(Object.getPrototypeOf(devEnv.proxy), {
+  onConfigUpdate() {},
+  onBundleStart() {},
+  onReloadStart() {},
+  onReloadComplete({ config, proxyData }) {
+    if (config.dev.inspector !== false || proxyData.userWorkerInspectorUrl) fail(UNSUPPORTED)
+    process.send('ready')
+  },
+})
+const experimental = { disableExperimentalWarning: true, disableDevRegistry: false }
+// This resolves only if the proxy has started.
+unstable_dev(undefined, { config, logLevel: 'error', experimental }).then(() => fail(UNSUPPORTED), fail)
+`
 const MAX_OUTPUT_CHARS = 4000
 
 /** Returns the main module of the Wrangler that is installed for the project in `dir`. */
@@ -102,21 +135,17 @@ export async function startBridge(
     vars: { URL: `http://${HOST}:${(relay.address() as AddressInfo).port}`, KEY: key },
   }
   const file = writeRunFile(dataDir, 'bridge.json', JSON.stringify(config))
-  const flags = ['--config', file, '--ip', HOST, '--port', '0', '--inspector-port', '0']
-  const child = spawn(
-    process.execPath,
-    ['--import', EXIT_WITH_PARENT, wrangler, 'dev', ...flags, '--log-level', 'error'],
+  const launcher = writeRunFile(dataDir, 'bridge.cjs', LAUNCHER)
+  const child = spawn(process.execPath, [launcher, wrangler, file], {
+    detached: true,
     // The app's Wrangler environment would add a suffix to the service's name.
-    {
-      detached: true,
-      env: { ...process.env, CLOUDFLARE_ENV: undefined },
-      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-    },
-  )
+    env: { ...process.env, CLOUDFLARE_ENV: undefined, X_LOCAL_EXPLORER: 'false' },
+    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+  })
   let output = ''
   child.stderr?.on('data', (text) => (output = `${output}${text}`.slice(-MAX_OUTPUT_CHARS)))
   return new Promise((resolve) => {
-    child.on('message', (message) => String(message).includes('DEV_SERVER_READY') && resolve(true))
+    child.on('message', (message) => message === 'ready' && resolve(true))
     child.once('close', () => {
       process.stderr.write(`${output}quorate: Wrangler exited, so "${service}" is unreachable\n`)
       resolve(false)
