@@ -37,7 +37,11 @@ export class QuorateBinding extends WorkerEntrypoint {
   async scope() {
     return (await forward(this, '/scope')).json()
   }
-  fetch() {
+  fetch({ headers }) {
+    // Older versions of Wrangler serve each entrypoint on a port, which a web page can call.
+    const origin = headers.get('origin') ?? 'http://localhost'
+    const isLocal = /^https?:..(localhost|127[.]0[.]0[.]1|.::1.)(:[0-9]+)?$/.test(origin)
+    if (!isLocal || !headers.has('upgrade')) return new Response(null, { status: 403 })
     return forward(this, '/session', {}, { headers: { upgrade: 'websocket' } })
   }
 }
