@@ -20,7 +20,7 @@ import {
 } from './config-values.ts'
 import { QuorateError } from './errors.ts'
 import type { HistoryOptions, HistoryPage, RollbackOptions, RollbackResult } from './history.ts'
-import { type Range, toBytes } from './keys.ts'
+import { type Range, toBytes, toText } from './keys.ts'
 import * as op from './operations.ts'
 import { settleWrite } from './settle.ts'
 import { sleep, stopwatch } from './time.ts'
@@ -50,6 +50,8 @@ const ALL = { prefix: '' }
  * most 128 conditions.
  */
 const MAX_FIELDS = 127
+
+const ROUNDED = 'has an integer that JavaScript would round. Store it as a string'
 
 /** Implements `config.set`. `update` is a patch, or a function that returns one. */
 export function setConfig<Output>(
@@ -112,6 +114,10 @@ async function commitUpdate<Output>(
       checkPatch(patch, summary)
       return patch
     })
+    const issues = Object.entries(changed).flatMap(([name, value]) =>
+      roundsInteger(stored.get(name), value) ? { path: [name], message: ROUNDED } : [],
+    )
+    if (issues.length > 0) throw new ConfigError('FAILED_PRECONDITION', summary, issues)
     return encode(changed, summary)
   }
   const age = stopwatch()
@@ -154,6 +160,15 @@ async function validateChanges<Output>(
   // Any stored field can be reset, including one that the schema no longer has.
   const written = [...changes.keys()].filter((name) => next.has(name) || !stored.has(name))
   return validate(schema, next, written)
+}
+
+/** Reports whether `value` has the rounded form of an integer in the JSON that it replaces. */
+function roundsInteger(stored: Uint8Array | undefined, value: unknown): boolean {
+  const tokens = (json = '') => json.match(/"[^"\\]*(?:\\.[^"\\]*)*"|[\d.]+/g) ?? []
+  const written = new Set(tokens(JSON.stringify(value)))
+  return tokens(stored && toText(stored)).some(
+    (token) => /^\d{16,}$/.test(token) && !written.has(token) && written.has(String(Number(token))),
+  )
 }
 
 function encode(patch: object, summary: string): Changes {

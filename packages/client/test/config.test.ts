@@ -464,6 +464,16 @@ describe('set with a function', () => {
     expect((await longer()).value.upstream).toEqual({ timeout: 8000, retries: 1 })
   })
 
+  test('fails instead of rounding an integer that it passes on', async () => {
+    const { config, other, stored } = setUp(SCHEMA)
+    const json = '{"account":9007199254740993}'
+    await other.put('app/upstream', json)
+    const update = config.set(({ upstream }) => ({ upstream: { ...upstream, retries: 2 } }))
+    expect(await rejectedPaths(update, 'FAILED_PRECONDITION')).toEqual([['upstream']])
+    await config.set(({ upstream }) => ({ upstream, limit: 1 }))
+    expect(await stored()).toEqual({ 'app/upstream': json, 'app/limit': '1' })
+  })
+
   test('fails if it changes its argument', async () => {
     const { config, stored } = setUp(SCHEMA)
     await config.set({ backups: [{}] })
