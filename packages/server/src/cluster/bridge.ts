@@ -56,8 +56,15 @@ export default { fetch: () => new Response(null, { status: 403 }) }
  */
 const LAUNCHER = `const [main, config] = process.argv.slice(2)
 const { unstable_dev, unstable_DevEnv } = require(main)
-// This also happens if the cluster is ended with SIGKILL. Wrangler then removes its entry.
-process.on('disconnect', () => process.exit())
+// This also happens if the cluster is ended with SIGKILL. Wrangler's exit hooks remove its entry,
+// but can leave workerd running, so end the whole process group.
+process.on('disconnect', () => {
+  try {
+    process.emit('exit', 0)
+  } finally {
+    process.kill(-process.pid, 'SIGKILL')
+  }
+})
 
 function fail(error) {
   console.error(error)
