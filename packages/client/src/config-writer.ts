@@ -8,6 +8,7 @@ import {
   type ConfigSchema,
   RESET,
 } from './config-types.ts'
+import { runUpdate } from './config-update.ts'
 import {
   fieldsOf,
   isFieldName,
@@ -19,7 +20,7 @@ import {
 } from './config-values.ts'
 import { QuorateError } from './errors.ts'
 import type { HistoryOptions, HistoryPage, RollbackOptions, RollbackResult } from './history.ts'
-import { type Range, toBytes } from './keys.ts'
+import { type Range, toBytes, toText } from './keys.ts'
 import * as op from './operations.ts'
 import { settleWrite } from './settle.ts'
 import { sleep, stopwatch } from './time.ts'
@@ -49,6 +50,8 @@ const ALL = { prefix: '' }
  * most 128 conditions.
  */
 const MAX_FIELDS = 127
+
+const ROUNDED = 'has an integer that JavaScript would round. Store it as a string'
 
 /** Implements `config.set`. `update` is a patch, or a function that returns one. */
 export function setConfig<Output>(
@@ -105,9 +108,17 @@ async function commitUpdate<Output>(
     const current = await validate(schema, stored)
     if (current.issues)
       throw new ConfigError('FAILED_PRECONDITION', `${summary}, which is invalid`, current.issues)
-    const patch = (update as (value: unknown) => object)(current.value)
-    PLAIN(patch, 'set: the result of the function')
-    return encode(patch, summary)
+    const changed = await runUpdate(schema, stored, current.value, (value) => {
+      const patch = (update as (value: unknown) => object)(value)
+      PLAIN(patch, 'set: the result of the function')
+      checkPatch(patch, summary)
+      return patch
+    })
+    const issues = Object.entries(changed).flatMap(([name, value]) =>
+      roundsInteger(stored.get(name), value) ? { path: [name], message: ROUNDED } : [],
+    )
+    if (issues.length > 0) throw new ConfigError('FAILED_PRECONDITION', summary, issues)
+    return encode(changed, summary)
   }
   const age = stopwatch()
   for (let conflicts = 1; ; conflicts++) {
@@ -151,16 +162,24 @@ async function validateChanges<Output>(
   return validate(schema, next, written)
 }
 
+/** Reports whether `value` has the rounded form of an integer in the JSON that it replaces. */
+function roundsInteger(stored: Uint8Array | undefined, value: unknown): boolean {
+  const tokens = (json = '') => json.match(/"[^"\\]*(?:\\.[^"\\]*)*"|[\d.]+/g) ?? []
+  const written = new Set(tokens(JSON.stringify(value)))
+  return tokens(stored && toText(stored)).some(
+    (token) => /^\d{16,}$/.test(token) && !written.has(token) && written.has(String(Number(token))),
+  )
+}
+
 function encode(patch: object, summary: string): Changes {
-  const changes = new Map<string, Uint8Array | null>()
-  const issues: ConfigIssue[] = []
-  for (const [name, value] of Object.entries(patch)) {
-    const issue = patchIssue(name, value)
-    if (issue) issues.push(issue)
-    else changes.set(name, value === RESET ? null : toBytes(JSON.stringify(value)))
-  }
+  checkPatch(patch, summary)
+  const encoded = (value: unknown) => (value === RESET ? null : toBytes(JSON.stringify(value)))
+  return new Map(Object.entries(patch).map(([name, value]) => [name, encoded(value)]))
+}
+
+function checkPatch(patch: object, summary: string): void {
+  const issues = Object.entries(patch).flatMap(([name, value]) => patchIssue(name, value) ?? [])
   if (issues.length > 0) throw new ConfigError('INVALID_ARGUMENT', summary, issues)
-  return changes
 }
 
 function patchIssue(name: string, value: unknown): ConfigIssue | undefined {
