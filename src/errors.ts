@@ -164,10 +164,6 @@ const FIXED = {
     Code.FailedPrecondition,
     `quorate: cannot roll back more than ${MAX_ROLLBACK_KEYS} changed keys or ${MAX_ROLLBACK_BYTES} bytes at once: roll back a smaller range`,
   ],
-  rollbackNeedsLease: [
-    Code.FailedPrecondition,
-    'quorate: cannot roll back a key that had a lease and is no longer attached to it: choose another revision, or a range without that key',
-  ],
   rollbackConflict: [
     Code.FailedPrecondition,
     'quorate: the rollback would undo a change that is newer than if_unchanged_since: preview it again',

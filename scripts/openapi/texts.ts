@@ -73,7 +73,9 @@ export const FIELDS: Readonly<Record<string, string>> = {
   'RollbackRequest.if_unchanged_since':
     'If not 0, fail instead of undoing a change that was made after this revision. Pass the revision in the header of a dry run.',
   'RollbackResponse.changed':
-    'Whether the range differed from its content at that revision. If not, no revision is created.',
+    'Whether any key is written or deleted. If not, no revision is created.',
+  'RollbackResponse.skipped':
+    'The keys that differ from that revision, but are left unchanged because they have a lease or had one then.',
   'CompactionRequest.physical':
     'Wait until the compacted revisions have been removed from storage.',
   'LeaseGrantRequest.TTL': 'The time to live in seconds. Each keepalive resets it.',

@@ -75,6 +75,7 @@ export function encodeHistoryResponse(header: Header, page: HistoryPage): Uint8A
 
 export function encodeRollbackResponse(header: Header, response: RollbackResponse): Uint8Array {
   const w = new ReverseWriter()
+  for (const key of response.skipped.toReversed()) w.bytes(4, key)
   writeEvents(w, 3, response.events)
   w.bool(2, response.changed)
   writeHeader(w, header)

@@ -85,8 +85,8 @@ export const MAX_REVISION_MESSAGE_BYTES = 1 * KiB
 export const MAX_ROLLBACK_KEYS = 10_000
 
 /**
- * The maximum total size of the keys and values that a rollback writes. It is checked during apply,
- * so changing it requires a new cluster format. If exceeded: `rollbackTooLarge`. Test:
- * `test/mvcc/rollback.test.ts`
+ * The maximum total size of the keys and values that a rollback writes, and of the keys that it
+ * skips. It is checked during apply, so changing it requires a new cluster format. If exceeded:
+ * `rollbackTooLarge`. Test: `test/mvcc/rollback.test.ts`
  */
 export const MAX_ROLLBACK_BYTES = 1.5 * MiB

@@ -247,13 +247,13 @@ function checkDryRun(
   rows: number,
 ): void {
   const after = model.clone()
-  const { error, wrote } = after.apply(request)
+  const { error, wrote, response } = after.apply(request)
   const got = catchEtcdError(() => finish(store.dryRun(request), rows).response)
   const unwritten = { createRevision: 0, modRevision: 0, version: 0 }
   const events = (wrote ? (after.history(history('\0', '\0'))[0]?.events ?? []) : []).map(
     (event) => ({ ...event, kv: { ...event.kv, ...unwritten } }),
   )
-  expect(got).toEqual(errorShape(error) ?? { kind: 'rollback', changed: wrote, events })
+  expect(got).toEqual(errorShape(error) ?? { ...response, events })
 }
 
 /**

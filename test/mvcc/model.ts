@@ -185,9 +185,10 @@ export class Model {
         const response = this.runTxn(request, [...path], changes)
         return { kind: 'txn', succeeded: response.succeeded, responses: response.responses }
       }
-      case 'rollback':
-        this.rollBack(request, changes)
-        return { kind: 'rollback', changed: changes.length > 0, events: [] }
+      case 'rollback': {
+        const skipped = this.rollBack(request, changes)
+        return { kind: 'rollback', changed: changes.length > 0, events: [], skipped }
+      }
       case 'compaction':
         if (request.revision <= this.compacted) throw new ModelError(Result.Compacted)
         if (request.revision > this.revision) throw new ModelError(Result.FutureRevision)
@@ -207,7 +208,8 @@ export class Model {
     }
   }
 
-  private rollBack(request: RollbackRequest, changes: ModelVersion[]): void {
+  /** Returns the skipped keys. */
+  private rollBack(request: RollbackRequest, changes: ModelVersion[]): Uint8Array[] {
     const { key, rangeEnd, revision, ifUnchangedSince } = request
     if (revision > this.revision) throw new ModelError(Result.FutureRevision)
     if (revision < this.compacted) throw new ModelError(Result.Compacted)
@@ -221,18 +223,19 @@ export class Model {
       ({ wanted, now }) =>
         !wanted || !now || now.lease !== wanted.lease || compare(now.value, wanted.value) !== 0,
     )
-    for (const { key, wanted, now } of differing) {
+    const leased = differing.filter(({ wanted, now }) => wanted?.lease || now?.lease)
+    const restored = differing.filter((pair) => !leased.includes(pair))
+    for (const { key } of restored) {
       const isNewer = (v: ModelVersion) => v.modRevision > ifUnchangedSince && !compare(v.key, key)
       if (ifUnchangedSince !== 0 && this.kept().some(isNewer))
         throw new ModelError(Result.RollbackConflict)
-      if (wanted?.lease && wanted.lease !== now?.lease)
-        throw new ModelError(Result.RollbackNeedsLease)
     }
-    for (const { key, wanted, now } of differing) {
+    for (const { key, wanted, now } of restored) {
       const flags = { prevKv: false, ignoreValue: false, ignoreLease: false }
       if (wanted === undefined) this.remove(key, changes)
       else this.put({ ...wanted, kind: 'put', ...flags }, now ?? null, changes)
     }
+    return leased.map(({ key }) => key)
   }
 
   private path(txn: TxnRequest): boolean[] {

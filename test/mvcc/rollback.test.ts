@@ -1,9 +1,9 @@
 /** The limits of a rollback, and rollbacks that take several turns. See also model.test.ts. */
 import { expect, test } from 'vitest'
 import { MAX_ROLLBACK_BYTES, MAX_ROLLBACK_KEYS } from '../../src/limits.ts'
-import { logIndex } from '../../src/types.ts'
+import { leaseId, logIndex } from '../../src/types.ts'
 import { finish, Replica } from './replica.ts'
-import { del, put, range, rollback, txn } from './requests.ts'
+import { del, grant, put, range, revoke, rollback, txn } from './requests.ts'
 
 const puts = (count: number, value: string) =>
   txn(
@@ -77,6 +77,28 @@ test.each([
   const { error } = replica.apply({ ...rollback('k', 'l', revision), ifUnchangedSince })
   expect(error?.reason).toBe(reason)
   expect(contents(replica)).toEqual(reason === undefined ? ['k1old', 'k2old'] : before)
+})
+
+const held = (value: string) => put('k1', value, { lease: leaseId(1n) })
+
+test.each([
+  ['was created with a lease', [], [held('new')], ['k1new']],
+  ['was overwritten with a lease', [put('k1', 'old')], [held('new')], ['k1new']],
+  ['changed under the same lease', [held('old')], [held('new')], ['k1new']],
+  ['was released', [held('old')], [del('k1')], []],
+  ['expired', [held('old')], [revoke(1n)], []],
+  ['no longer has its lease', [held('old')], [put('k1', 'new')], ['k1new']],
+])('skips a key that %s, without a conflict, and restores the rest', (_, earlier, later, left) => {
+  const replica = new Replica()
+  for (const write of [grant(1n), ...earlier]) replica.apply(write)
+  const { revision } = replica.apply(put('k2', 'old'))
+  const ifUnchangedSince = replica.apply(put('k2', 'new')).revision
+  for (const write of later) replica.apply(write)
+  const request = { ...rollback('k', 'l', revision), ifUnchangedSince }
+  const outcome = replica.apply(request)
+  expect(contents(replica)).toEqual([...left, 'k2old'])
+  const { response } = finish(replica.store.response(request, outcome))
+  expect(response).toMatchObject({ changed: true, skipped: [held('').key] })
 })
 
 test('a long rollback stays invisible until it may be published', () => {

@@ -16,19 +16,11 @@ import type { Renewal } from './check/leases.ts'
 import { decode, encode, memberIdOf, methodOf } from './codec.ts'
 import type { DelayedWrites } from './delayed-writes.ts'
 import type { Op } from './history.ts'
-import {
-  COMPACTED,
-  FUTURE,
-  isWrite,
-  LEASE_EXISTS,
-  type ModelOp,
-  NEEDS_LEASE,
-  NO_LEASE,
-} from './model.ts'
+import { COMPACTED, FUTURE, isWrite, LEASE_EXISTS, type ModelOp, NO_LEASE } from './model.ts'
 import type { Sessions } from './sessions/sessions.ts'
 
 /** Errors that reveal the store's state. Any other definite error only means "not applied". */
-const STATE_ERRORS = new Set([COMPACTED, FUTURE, NO_LEASE, LEASE_EXISTS, NEEDS_LEASE])
+const STATE_ERRORS = new Set([COMPACTED, FUTURE, NO_LEASE, LEASE_EXISTS])
 
 export interface ClientWorld {
   readonly loop: Loop

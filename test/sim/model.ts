@@ -2,7 +2,6 @@
  * An in-memory model of etcd's key space with its full history. It is written from etcd's
  * documentation, independently of src/mvcc. Keys and values are latin1 byte strings.
  */
-import { errorFields } from '../../src/errors.ts'
 
 export interface Kv {
   readonly key: string
@@ -106,7 +105,7 @@ export const FUTURE = 'etcdserver: mvcc: required revision is a future revision'
 export const NO_LEASE = 'etcdserver: requested lease not found'
 export const LEASE_EXISTS = 'etcdserver: lease already exists'
 
-export const NEEDS_LEASE = errorFields('rollbackNeedsLease').message
+export const isLeased = (kv: Kv | null): boolean => kv !== null && kv.lease !== '0'
 
 export function isWrite(op: ModelOp): boolean {
   if (op.kind === 'range' || op.kind === 'keepalive') return false
@@ -207,10 +206,8 @@ export class Model {
     const steps: KvOp[] = []
     for (const key of this.span(op.key, op.end)) {
       const [wanted, now] = [this.get(key, op.revision), this.get(key, this.revision)]
-      if (wanted?.value === now?.value && wanted?.lease === now?.lease) continue
+      if (wanted?.value === now?.value || isLeased(wanted) || isLeased(now)) continue
       if (wanted === null) steps.push({ kind: 'delete', key, end: '', prevKv: false })
-      else if (wanted.lease !== '0' && wanted.lease !== now?.lease)
-        return { kind: 'rejected', message: NEEDS_LEASE }
       else steps.push({ kind: 'put', key, value: wanted.value, lease: wanted.lease, prevKv: false })
     }
     this.write({ kind: 'txn', compare: [], success: steps, failure: [] })

@@ -782,11 +782,7 @@ class World {
     const rangeDeletes = idempotent.filter(
       ({ request }) => request.kind === 'delete' && request.key === 'b',
     )
-    this.undecided = checkRegisters(
-      [...history, ...relevantExpiries, ...rangeDeletes],
-      keys,
-      (key, revision) => model.get(key, revision)?.value ?? null,
-    )
+    this.undecided = checkRegisters([...history, ...relevantExpiries, ...rangeDeletes], keys, model)
     return model
   }
 

@@ -487,8 +487,8 @@ export class Client {
 
   /**
    * Restores a key or a range to its content at `revision`, atomically and as one new revision.
-   * Keys that were created since then are deleted. If the call is rejected, no key is changed. etcd
-   * does not support this call.
+   * Keys that were created since then are deleted. Keys that have a lease, or had one then, are
+   * skipped. If the call is rejected, no key is changed. etcd does not support this call.
    *
    * ```ts
    * const { revision } = await q.put('flags/dark', 'on')

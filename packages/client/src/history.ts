@@ -1,7 +1,7 @@
 /** Lists and undoes past changes. Only Quorate supports these calls. */
 import type { Caller, CallOptions } from './caller.ts'
 import type { RevisionChanges } from './generated/messages.ts'
-import type { Bytes, KeySpace, Range } from './keys.ts'
+import { type Bytes, type KeySpace, type Range, toText } from './keys.ts'
 import { revisionOf } from './operations.ts'
 import { History, Rollback } from './rpc.ts'
 import { withJSON } from './stringify.ts'
@@ -66,10 +66,15 @@ export interface RollbackOptions extends CommitOptions {
 export interface RollbackResult {
   /** The cluster's revision after the call. */
   readonly revision: bigint
-  /** Whether the keys differed from the requested revision. If not, no revision was created. */
+  /** Whether any key was written or deleted. If not, no revision was created. */
   readonly changed: boolean
   /** The changes that a dry run would make, with a `revision` of 0n. Empty otherwise. */
   readonly changes: readonly Change[]
+  /**
+   * The keys that differ from the requested revision, but are left unchanged because they have a
+   * lease or had one then. Empty if that revision is compacted before the response is built.
+   */
+  readonly skipped: readonly string[]
 }
 
 const CAUSES = {
@@ -141,5 +146,6 @@ export async function rollback(
     revision: revisionOf(response),
     changed: response.changed,
     changes: response.events.map((event) => toChange(space, event)),
+    skipped: response.skipped.map((key) => toText(space.strip(key))),
   })
 }

@@ -11,8 +11,7 @@ export const Result = {
   Compacted: 5,
   FutureRevision: 6,
   RollbackTooLarge: 7,
-  RollbackNeedsLease: 8,
-  RollbackConflict: 9,
+  RollbackConflict: 8,
   NoSpace: 20,
   Corrupt: 21,
   // 100 to 199 are reserved for auth (src/auth/results.ts).
@@ -38,8 +37,6 @@ export function resultToError(result: number): EtcdError | null {
       return Errors.futureRevision()
     case Result.RollbackTooLarge:
       return Errors.rollbackTooLarge()
-    case Result.RollbackNeedsLease:
-      return Errors.rollbackNeedsLease()
     case Result.RollbackConflict:
       return Errors.rollbackConflict()
     case Result.NoSpace:

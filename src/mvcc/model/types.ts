@@ -200,10 +200,12 @@ export type OpResponse = (RangeResponse | PutResponse | DeleteRangeResponse | Tx
 
 export interface RollbackResponse {
   readonly kind: 'rollback'
-  /** Whether the range differed from its content at the requested revision. */
+  /** Whether any key is written or deleted. */
   readonly changed: boolean
   /** The changes that a dry run would make. Empty otherwise. */
   readonly events: readonly KeyChange[]
+  /** The keys that differ from the requested revision, but are skipped because of a lease. */
+  readonly skipped: readonly Uint8Array[]
 }
 
 /** The following responses contain no keys. */

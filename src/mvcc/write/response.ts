@@ -30,6 +30,7 @@ import { type ResponseSize, type Work, WorkJob } from '../state/work.ts'
 import { type Budget, Scan } from '../tables/scan.ts'
 import { afterRevision, beforeChange, type ReadPoint } from '../tables/versions.ts'
 import { checkLeaves, chooseBranches, type LeafOp, leafOps } from './plan.ts'
+import { chargePlan, planRollback } from './rollback.ts'
 
 /** A response and the revision for its header. */
 export interface WithRevision<A> {
@@ -45,6 +46,11 @@ interface Source {
   readonly outcome: ApplyOutcome
   readonly budget: Budget
   readonly responseSize: ResponseSize
+}
+
+/** Returns the store's revision before an entry was applied. */
+function revisionBefore(entry: ApplyOutcome | RecentEntry): Revision {
+  return entry.wrote ? preceding(entry.revision) : entry.revision
 }
 
 /** Returns the read point at which an operation ran. */
@@ -124,6 +130,10 @@ function* buildRangeResponse(s: Source, op: RangeRequest, opOutcome: OpOutcome) 
   return yield* readWholeRange(s.store, op, at, s.budget, s.responseSize)
 }
 
+function rollbackResponse({ wrote }: ApplyOutcome, skipped: readonly Uint8Array[]): WriteResponse {
+  return { kind: 'rollback', changed: wrote, events: [], skipped }
+}
+
 function* buildResponse(s: Source, request: WriteRequest): Work<WriteResponse> {
   switch (request.kind) {
     case 'put':
@@ -132,8 +142,10 @@ function* buildResponse(s: Source, request: WriteRequest): Work<WriteResponse> {
       return yield* buildDeleteResponse(s, request, s.outcome.ops[0] ?? NO_OP)
     case 'txn':
       return yield* buildTxnResponse(s, request, { branch: 0, op: 0 })
-    case 'rollback':
-      return { kind: 'rollback', changed: s.outcome.wrote, events: [] }
+    case 'rollback': {
+      const plan = planRollback(s.store, request, revisionBefore(s.outcome), s.budget)
+      return rollbackResponse(s.outcome, (yield* chargePlan(plan, s.responseSize)).skipped)
+    }
     case 'compaction':
       return { kind: 'compaction' }
     case 'leaseGrant':
@@ -147,7 +159,8 @@ function* buildResponse(s: Source, request: WriteRequest): Work<WriteResponse> {
 
 /** Returns the lowest revision needed to build the response, or null if nothing has to be read. */
 function lowestRead(request: WriteRequest, outcome: ApplyOutcome): Revision | null {
-  const before = outcome.wrote ? preceding(outcome.revision) : outcome.revision
+  if (request.kind === 'rollback') return revision(request.revision)
+  const before = revisionBefore(outcome)
   if (request.kind === 'txn') {
     let lowest: Revision | null = null
     for (const op of leafOps(request, outcome.branches)) {
@@ -177,7 +190,9 @@ export function responseJob(
   if (outcome.error !== null) throw outcome.error
   const lowest = lowestRead(request, outcome)
   const pin = lowest ?? outcome.revision
-  const fallback = { revision: outcome.revision, response: null }
+  // After a compaction, a rollback can still report whether it wrote, but not what it skipped.
+  const response = request.kind === 'rollback' ? rollbackResponse(outcome, []) : null
+  const fallback = { revision: outcome.revision, response }
   const work = new WorkJob(
     pin,
     () => lowest !== null && lowest < store.floor && throwCompacted(),
@@ -240,7 +255,7 @@ export function recoverJob(
   request: WriteRequest,
   recent: RecentEntry,
 ): Job<{ readonly outcome: ApplyOutcome | null }> {
-  const before = recent.wrote ? preceding(recent.revision) : recent.revision
+  const before = revisionBefore(recent)
   const reads =
     recent.result === Result.Ok && (request.kind === 'txn' || request.kind === 'deleteRange')
   const work = new WorkJob(

@@ -3,6 +3,10 @@
  *
  * Every member plans it while applying the entry, so no other write can come in between. The plan
  * and its limits depend only on versions that no member can have purged.
+ *
+ * A key that has a lease, now or at the earlier revision, belongs to the lease's holder and is
+ * skipped. Deleting a held lock would admit a second holder, and restoring a released one would
+ * block all waiters.
  */
 import { equalBytes } from '../../base/bytes.ts'
 import { MAX_ROLLBACK_BYTES, MAX_ROLLBACK_KEYS } from '../../limits.ts'
@@ -23,7 +27,7 @@ import type {
 import { copyOf, keyValueOf, type Version } from '../model/version.ts'
 import { chargeKeyValue } from '../read/range.ts'
 import type { StoreState } from '../state/store-state.ts'
-import { type Work, WorkJob } from '../state/work.ts'
+import { type ResponseSize, type Work, WorkJob } from '../state/work.ts'
 import { type Budget, NewestScan } from '../tables/scan.ts'
 import { afterRevision } from '../tables/versions.ts'
 import type { WithRevision } from './response.ts'
@@ -39,6 +43,8 @@ interface RollbackPlan {
   readonly result: Result
   /** In key order. Empty if the rollback is rejected. */
   readonly ops: readonly RollbackOp[]
+  /** The keys that differ from the earlier revision, but are skipped because of a lease. */
+  readonly skipped: readonly Uint8Array[]
 }
 
 /** Plans a rollback of the state at revision `current`. */
@@ -53,6 +59,7 @@ export function* planRollback(
   const target = revision(request.revision)
   const scan = new NewestScan(store, spanOf(request.key, request.rangeEnd))
   const ops: RollbackOp[] = []
+  const skipped: Uint8Array[] = []
   let [touched, bytes] = [0, 0]
   while (!scan.ended) {
     for (const newest of scan.next(SCAN_PAGE_ROWS)) {
@@ -64,24 +71,25 @@ export function* planRollback(
       // The key's row may show a later write, or this rollback's own before a restart.
       if (now === null || now.rev <= target) continue
       if (++touched > MAX_ROLLBACK_KEYS) return rejected(Result.RollbackTooLarge)
-      const op = restore(ifLive(now), ifLive(readAt(store, newest.key, target, budget)))
+      const wanted = ifLive(readAt(store, newest.key, target, budget))
+      const op = restore(ifLive(now), wanted)
       if (op === null) continue
-      if (request.ifUnchangedSince !== 0 && now.rev > request.ifUnchangedSince)
-        return rejected(Result.RollbackConflict)
-      // The lease may have ended. Even if it has not, its holder no longer expects the key: a
-      // restored lock would block all waiters.
-      if (op.kind === 'put' && op.lease !== NO_LEASE && op.lease !== now.lease)
-        return rejected(Result.RollbackNeedsLease)
-      bytes += op.key.length + (op.kind === 'put' ? op.value.length : 0)
+      if (isLeased(ifLive(now)) || isLeased(wanted)) skipped.push(op.key)
+      else {
+        if (request.ifUnchangedSince !== 0 && now.rev > request.ifUnchangedSince)
+          return rejected(Result.RollbackConflict)
+        ops.push(op)
+        if (op.kind === 'put') bytes += op.value.length
+      }
+      bytes += op.key.length
       if (bytes > MAX_ROLLBACK_BYTES) return rejected(Result.RollbackTooLarge)
-      ops.push(op)
     }
   }
-  return { result: Result.Ok, ops }
+  return { result: Result.Ok, ops, skipped }
 }
 
 function rejected(result: Result): RollbackPlan {
-  return { result, ops: [] }
+  return { result, ops: [], skipped: [] }
 }
 
 function readAt(store: StoreState, key: Uint8Array, at: Revision, budget: Budget): Version | null {
@@ -95,6 +103,10 @@ function ifLive(version: Version | null): Version | null {
   return version === null || version.version === 0 ? null : version
 }
 
+function isLeased(version: Version | null): boolean {
+  return version !== null && version.lease !== NO_LEASE
+}
+
 /** Returns the operation that turns `now` into `wanted`, or null if they are the same. */
 function restore(now: Version | null, wanted: Version | null): RollbackOp | null {
   if (wanted === null)
@@ -102,6 +114,14 @@ function restore(now: Version | null, wanted: Version | null): RollbackOp | null
   if (now?.lease === wanted.lease && equalBytes(now.value, wanted.value)) return null
   const { key, value, lease } = copyOf(keyValueOf(wanted))
   return { kind: 'put', key, value, lease, prevKv: false, ignoreValue: false, ignoreLease: false }
+}
+
+/** Runs a plan for a response. Its memory is reserved first, because its size is not yet known. */
+export function* chargePlan(work: Work<RollbackPlan>, size: ResponseSize): Work<RollbackPlan> {
+  size.bytes += MAX_ROLLBACK_BYTES
+  const plan = yield* work
+  size.bytes += plan.skipped.reduce((sum, key) => sum + key.length, 0) - MAX_ROLLBACK_BYTES
+  return plan
 }
 
 /** Returns the changes that a rollback would make now. `step` throws if it would be rejected. */
@@ -115,12 +135,10 @@ export function dryRunJob(
     target,
     () => store.checkReadable(target),
     function* (budget, responseSize): Work<WithRevision<RollbackResponse>> {
-      // Reserve the plan's memory first, because its size is not known until it is complete.
-      responseSize.bytes += MAX_ROLLBACK_BYTES
-      const { result, ops } = yield* planRollback(store, request, current, budget)
+      const plan = planRollback(store, request, current, budget)
+      const { result, ops, skipped } = yield* chargePlan(plan, responseSize)
       const error = resultToError(result)
       if (error !== null) throw error
-      responseSize.bytes -= MAX_ROLLBACK_BYTES
       const events = ops.map((op) => ({ kv: plannedKeyValue(op), deleted: op.kind !== 'put' }))
       for (const { kv } of events) chargeKeyValue(responseSize, budget, kv)
       const changes: KeyChange[] = []
@@ -131,15 +149,17 @@ export function dryRunJob(
         if (prevKv !== null) chargeKeyValue(responseSize, budget, prevKv)
         changes.push({ ...event, prevKv })
       }
-      const response = { kind: 'rollback', changed: ops.length > 0, events: changes } as const
-      return { revision: current, response }
+      return {
+        revision: current,
+        response: { kind: 'rollback', changed: ops.length > 0, events: changes, skipped },
+      }
     },
   )
 }
 
 /** The revisions and the version are 0, because the change has not been made. */
 function plannedKeyValue(op: RollbackOp): KeyValue {
-  const { value, lease } = op.kind === 'put' ? op : { value: EMPTY, lease: NO_LEASE }
+  const value = op.kind === 'put' ? op.value : EMPTY
   const unwritten = { createRevision: NO_REVISION, modRevision: NO_REVISION, version: 0 }
-  return { key: op.key, value, lease, ...unwritten }
+  return { key: op.key, value, lease: NO_LEASE, ...unwritten }
 }

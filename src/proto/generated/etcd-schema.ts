@@ -321,6 +321,7 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'header', number: 1, type: 'ResponseHeader' },
     { name: 'changed', number: 2, type: 'bool' },
     { name: 'events', number: 3, type: 'Event', repeated: true },
+    { name: 'skipped', number: 4, type: 'bytes', repeated: true },
   ],
   LeaseGrantRequest: [
     { name: 'TTL', number: 1, type: 'int64' },

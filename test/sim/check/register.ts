@@ -6,7 +6,7 @@
  */
 import { violated } from '../../harness/faults.ts'
 import { formatOp, type Op } from '../history.ts'
-import type { KvOp, KvResponse, RollbackOp } from '../model.ts'
+import { isLeased, type KvOp, type KvResponse, type Model, type RollbackOp } from '../model.ts'
 
 /** A register's value, or null if the key does not exist. */
 export type Value = string | null
@@ -132,16 +132,16 @@ function covers(key: string, end: string, at: string): boolean {
 
 type Choice = { seen?: Value; set?: Value }
 
-/** Returns a key's value at a revision. It is the only use of revisions, and only for rollbacks. */
-type ValueAt = (key: string, revision: number) => Value
+/** The past versions of the keys. It is the only use of revisions, and only for rollbacks. */
+type Past = Pick<Model, 'get' | 'changes'>
 
 /** Projects an operation onto one key. Returns null if it does not constrain the key. */
-export function project(op: Op, key: string, valueAt?: ValueAt): RegisterOp | null {
+export function project(op: Op, key: string, past?: Past): RegisterOp | null {
   if (op.outcome === 'rejected') return null
   const { request } = op
   const choices =
     request.kind === 'rollback'
-      ? rollbackEffects(request, key, valueAt)
+      ? rollbackEffects(request, key, past)
       : op.outcome === 'unknown'
         ? possibleEffects(op, key)
         : knownEffects(op, key)
@@ -154,9 +154,13 @@ export function project(op: Op, key: string, valueAt?: ValueAt): RegisterOp | nu
   }
 }
 
-function rollbackEffects(request: RollbackOp, key: string, valueAt?: ValueAt): Choice[] | null {
-  if (valueAt === undefined) throw new Error('a history with rollbacks needs the past values')
-  return covers(request.key, request.end, key) ? [{ set: valueAt(key, request.revision) }] : null
+/** A rollback skips a key that had a lease at its revision, or whose current value has one. */
+function rollbackEffects(request: RollbackOp, key: string, past?: Past): Choice[] | null {
+  if (past === undefined) throw new Error('a history with rollbacks needs the past values')
+  const wanted = past.get(key, request.revision)
+  if (!covers(request.key, request.end, key) || isLeased(wanted)) return null
+  const leased = past.changes.filter((change) => change.key === key && isLeased(change.kv))
+  return [{ set: wanted?.value ?? null }, ...leased.map(({ kv }) => ({ seen: kv?.value ?? null }))]
 }
 
 function knownEffects(op: Op, key: string): Choice[] | null {
@@ -255,14 +259,10 @@ function effects(request: KvOp, key: string): (Value | undefined)[] {
 }
 
 /** Checks each key, and returns the number of searches that hit the step limit. */
-export function checkRegisters(
-  ops: readonly Op[],
-  keys: readonly string[],
-  valueAt?: ValueAt,
-): number {
+export function checkRegisters(ops: readonly Op[], keys: readonly string[], past?: Past): number {
   let undecided = 0
   for (const key of keys) {
-    const projected = ops.map((op) => project(op, key, valueAt)).filter((p) => p !== null)
+    const projected = ops.map((op) => project(op, key, past)).filter((p) => p !== null)
     const result = linearizable(projected)
     if (result === 'no') {
       if (process.env.SIM_DEBUG)

@@ -86,6 +86,21 @@ test('a retried rollback is applied once, even after a later write and a compact
   expect(await d.keys('')).toEqual(['k1', 'k3'])
 })
 
+test('a rollback, its dry run and its retry list the leased keys that it skips', async () => {
+  const { d, api, put } = deploy()
+  await api.ok('/v3/lease/grant', { ID: '1', TTL: '600' })
+  await put('k1')
+  await put('k2', 'v', { lease: '1' })
+  const [request, key] = [{ ...K, revision: '1' }, newKey()]
+  const send = async () => (await api.post(ROLLBACK, request, undefined, key)).body
+  const expected = { changed: true, skipped: [b64('k2')] }
+  expect(await api.ok(ROLLBACK, { ...request, dry_run: true })).toMatchObject(expected)
+  expect(await send()).toMatchObject(expected)
+  expect(await d.keys('')).toEqual(['k2'])
+  await put('k3', 'v', { lease: '1' })
+  expect(await send()).toMatchObject(expected)
+})
+
 test('a rollback covers the writes that are committed while it is in flight', () => {
   const { cluster } = deploy().d
   const { leader, follower } = cluster
@@ -121,15 +136,10 @@ test.each([
   ['emptyKey', { key: '', revision: '4' }],
   ['compacted', { revision: '2' }],
   ['futureRevision', { revision: '6' }],
-  ['rollbackNeedsLease', { revision: '3' }],
   ['rollbackConflict', { revision: '3', if_unchanged_since: '3' }],
 ])('a rollback and its dry run fail with %s for %j', async (expected, fields) => {
   const { d, api, put, reason } = deploy()
-  await api.ok('/v3/lease/grant', { ID: '1', TTL: '600' })
-  await put('k1')
-  await put('k2', 'v', { lease: '1' })
-  await put('k1', 'new')
-  await api.ok('/v3/lease/revoke', { ID: '1' })
+  for (const value of ['1', '2', '3', '4']) await put('k1', value)
   await api.ok('/v3/kv/compaction', { revision: '3' })
   for (const dry_run of [true, false])
     expect(await reason(ROLLBACK, { ...K, ...fields, dry_run })).toBe(expected)

@@ -424,11 +424,13 @@ export interface RollbackResponse {
   readonly header?: ResponseHeader
   readonly changed: boolean
   readonly events: readonly Event[]
+  readonly skipped: readonly Uint8Array[]
 }
 export const RollbackResponse: Message<RollbackResponse> = {
   header: [1, () => ResponseHeader],
   changed: [2, 'bool'],
   events: [3, () => Event, 'list'],
+  skipped: [4, 'bytes', 'list'],
 }
 
 export interface LeaseGrantRequest {

@@ -32,7 +32,7 @@ test.each(clients)('lists and undoes changes (session: $session)', async ({ q })
   })
   const ifUnchangedSince = preview.revision
   const done = await q.rollback(all, revision, { ifUnchangedSince, message: 'undo' })
-  expect(done).toEqual({ revision: revision + 4n, changed: true, changes: [] })
+  expect(done).toEqual({ revision: revision + 4n, changed: true, changes: [], skipped: [] })
   expect((await q.getAll(all)).map((entry) => [entry.key, entry.text()])).toEqual([['a', '1']])
 
   const first = await q.history(all, { limit: 2 })

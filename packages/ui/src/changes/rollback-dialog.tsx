@@ -113,8 +113,6 @@ function countChanges({ changes }: RollbackResult): string {
 }
 
 function explain(error: unknown): string {
-  if (hasReason(error, 'rollbackNeedsLease'))
-    return 'One of the keys had a lease at that revision, and a rollback cannot attach it again. Restore the other keys one by one.'
   if (hasReason(error, 'rollbackTooLarge'))
     return 'Too much has changed to restore it in one step. Restore a smaller folder.'
   if (hasReason(error, 'upgradeNotFinalized'))
