@@ -298,6 +298,12 @@ export interface ApplyOutcome {
   readonly token?: string
 }
 
+/** A response and the revision for its header. */
+export interface WithRevision<A> {
+  readonly revision: Revision
+  readonly response: A
+}
+
 export interface OpOutcome {
   /**
    * How many changes the revision contained before this operation ran. Only those changes were

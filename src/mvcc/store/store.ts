@@ -32,6 +32,7 @@ import type {
   RecentEntry,
   RollbackRequest,
   TxnRequest,
+  WithRevision,
   WriteRequest,
   WriteResponse,
 } from '../model/types.ts'
@@ -49,7 +50,7 @@ import type { StoreMigration } from '../tables/migrations.ts'
 import type { Budget } from '../tables/scan.ts'
 import { afterRevision } from '../tables/versions.ts'
 import { type Batch, SlicedWrite } from '../write/batch.ts'
-import { readTxnJob, recoverJob, responseJob, type WithRevision } from '../write/response.ts'
+import { readTxnJob, recoverJob, responseJob } from '../write/response.ts'
 import { dryRunJob } from '../write/rollback.ts'
 import { StateManager } from './active-state.ts'
 import { migrateSlice, pendingMigration } from './migrate.ts'

@@ -20,6 +20,7 @@ import type {
   RecentEntry,
   TxnRequest,
   TxnResponse,
+  WithRevision,
   WriteRequest,
   WriteResponse,
 } from '../model/types.ts'
@@ -31,12 +32,6 @@ import { type Budget, Scan } from '../tables/scan.ts'
 import { afterRevision, beforeChange, type ReadPoint } from '../tables/versions.ts'
 import { checkLeaves, chooseBranches, type LeafOp, leafOps } from './plan.ts'
 import { chargePlan, planRollback } from './rollback.ts'
-
-/** A response and the revision for its header. */
-export interface WithRevision<A> {
-  readonly revision: Revision
-  readonly response: A
-}
 
 const NO_OP: OpOutcome = { sub: 0, changed: 0 }
 

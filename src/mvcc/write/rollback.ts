@@ -23,6 +23,7 @@ import type {
   PutRequest,
   RollbackRequest,
   RollbackResponse,
+  WithRevision,
 } from '../model/types.ts'
 import { copyOf, keyValueOf, type Version } from '../model/version.ts'
 import { chargeKeyValue } from '../read/range.ts'
@@ -30,7 +31,6 @@ import type { StoreState } from '../state/store-state.ts'
 import { type ResponseSize, type Work, WorkJob } from '../state/work.ts'
 import { type Budget, NewestScan } from '../tables/scan.ts'
 import { afterRevision } from '../tables/versions.ts'
-import type { WithRevision } from './response.ts'
 
 const EMPTY = new Uint8Array(0)
 const NO_REVISION = revision(0)
