@@ -52,12 +52,18 @@ export interface ConfigSnapshot<Output> {
   readonly error: ConfigError | undefined
 }
 
-/** The result of `config.set` and `config.rollback`. */
+/** The result of `config.set`. */
 export interface ConfigResult<Output> {
   /** The whole configuration after the write. */
   readonly value: Frozen<Output>
   /** The cluster's revision after the write. */
   readonly revision: bigint
+}
+
+/** The result of `config.rollback`. */
+export interface ConfigRollbackResult<Output> extends ConfigResult<Output> {
+  /** The keys that were not restored, because they have a lease or had one at that revision. */
+  readonly skipped: readonly string[]
 }
 
 /** One reason why a configuration is invalid. */

@@ -5,6 +5,7 @@ import {
   ConfigError,
   type ConfigIssue,
   type ConfigResult,
+  type ConfigRollbackResult,
   type ConfigSchema,
   RESET,
 } from './config-types.ts'
@@ -66,7 +67,7 @@ export async function rollbackConfig<Output>(
   { prefix, schema, keys, caller }: ConfigTarget<Output>,
   revision: bigint,
   { settle, ...options }: CommitOptions,
-): Promise<ConfigResult<Output>> {
+): Promise<ConfigRollbackResult<Output>> {
   const { signal, timeout } = options
   const summary = `cannot roll back "${prefix}" to revision ${revision}`
   // The content at a past revision never changes, so it is still valid when it is restored.
@@ -74,8 +75,16 @@ export async function rollbackConfig<Output>(
     keys.getAll(ALL, { revision, signal, timeout }),
     keys.rollback(ALL, revision, { dryRun: true, signal, timeout }),
   ])
-  const result = await validate(schema, fieldsOf(earlier))
-  if (result.issues) throw new ConfigError('INVALID_ARGUMENT', summary, result.issues)
+  /** Validates what a rollback leaves: the earlier fields, except for those that it skips. */
+  const validateResult = async ({ skipped, revision }: RollbackResult) => {
+    if (!skipped.some(isFieldName)) return validate(schema, fieldsOf(earlier))
+    const later = await keys.getAll(ALL, { revision, signal, timeout })
+    const kept = new Set(skipped)
+    const restored = earlier.filter(({ key }) => !kept.has(key))
+    return validate(schema, fieldsOf([...restored, ...later.filter(({ key }) => kept.has(key))]))
+  }
+  const planned = await validateResult(preview)
+  if (planned.issues) throw new ConfigError('INVALID_ARGUMENT', summary, planned.issues)
   // The schema cannot vouch for other keys under the prefix, so do not restore them unasked.
   const message = 'this key has changed too, and is not a field. To restore it too, use q.rollback'
   const issues = preview.changes.flatMap(({ key }) =>
@@ -83,8 +92,15 @@ export async function rollbackConfig<Output>(
   )
   if (issues.length > 0) throw new ConfigError('INVALID_ARGUMENT', summary, issues)
   const write = async () => {
-    const restored = await keys.rollback(ALL, revision, options)
-    return withRevisionJSON({ value: result.value, revision: restored.revision })
+    const done = await keys.rollback(ALL, revision, options)
+    // A field's lease may have started or ended since the preview.
+    const isFinal = ![...preview.skipped, ...done.skipped].some(isFieldName)
+    const result = isFinal ? planned : await validateResult(done).catch(() => undefined)
+    if (result === undefined || result.issues) {
+      const text = `rolled back "${prefix}" as revision ${done.revision}, but a field with a lease may have made the configuration invalid`
+      throw new QuorateError('ABORTED', text, { outcome: 'done' })
+    }
+    return withRevisionJSON({ value: result.value, revision: done.revision, skipped: done.skipped })
   }
   return settle ? settleWrite(caller, write, options) : write()
 }

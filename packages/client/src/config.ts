@@ -19,6 +19,7 @@ import type {
   ConfigError,
   ConfigPatch,
   ConfigResult,
+  ConfigRollbackResult,
   ConfigSnapshot,
   Frozen,
 } from './config-types.ts'
@@ -155,14 +156,18 @@ export class Config<Input, Output = Input> {
   /**
    * Restores every field to its value at `revision`, atomically and as a new revision. Rejects with
    * a `ConfigError` if that configuration is invalid under the current schema, or if a nested key
-   * under the prefix has changed since. It can also fail like `q.rollback`.
+   * under the prefix has changed since. Like `q.rollback`, it skips keys with a lease, and can fail
+   * for the same reasons.
    *
    * ```ts
    * const { revision } = await config.set({ rateLimit: 1 })
    * await config.rollback(revision - 1n, { settle: true }) // undoes that change
    * ```
    */
-  async rollback(revision: bigint, options: CommitOptions = {}): Promise<ConfigResult<Output>> {
+  async rollback(
+    revision: bigint,
+    options: CommitOptions = {},
+  ): Promise<ConfigRollbackResult<Output>> {
     check('rollback', arguments, { revision: REVISION, options: COMMIT_OPTIONS })
     // In a read, revision 0 means the current revision, so the rollback would silently do nothing.
     is('at least 1n', Boolean)(revision, 'rollback: revision')

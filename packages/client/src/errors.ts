@@ -27,7 +27,7 @@ export type Code = Exclude<(typeof CODES)[number], 'OK'>
 
 /**
  * The outcome of a failed call: `'not done'` if it had no effect, `'unknown'` if a write may have
- * been applied, or `'done'` for a `SettleError`.
+ * been applied, or `'done'` if it was, as for a `SettleError`.
  */
 export type ErrorOutcome = 'not done' | 'unknown' | 'done'
 
@@ -64,7 +64,7 @@ export class QuorateError extends Error {
   readonly reason: string | undefined
   /**
    * `'not done'` if the call had no effect, `'unknown'` if a write may have been applied, or
-   * `'done'` for a `SettleError`.
+   * `'done'` if it was, as for a `SettleError`.
    */
   readonly outcome: ErrorOutcome
   /**

@@ -16,6 +16,7 @@ export {
   type ConfigIssue,
   type ConfigPatch,
   type ConfigResult,
+  type ConfigRollbackResult,
   type ConfigSchema,
   type ConfigSnapshot,
   type Frozen,

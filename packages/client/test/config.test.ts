@@ -13,7 +13,7 @@ import {
   RESET,
   SettleError,
 } from '../src/index.ts'
-import { SetCacheLifetime } from '../src/rpc.ts'
+import { LeaseGrant, SetCacheLifetime } from '../src/rpc.ts'
 
 afterEach(() => void vi.restoreAllMocks())
 
@@ -441,6 +441,23 @@ describe('history and rollback', () => {
     for (const target of [invalid, revision + 1n])
       await expect(config.rollback(target)).rejects.toMatchObject({ code: 'OUT_OF_RANGE' })
     expect(await stored()).toEqual({ 'app/rateLimit': '5' })
+  })
+
+  test('rollback skips a lock and a leased field, and returns what it leaves', async () => {
+    const { config, other } = setUp(ZOD)
+    const { ID: lease } = await other.call(LeaseGrant, { TTL: 3600n })
+    await other.put('app/locks/released', '', { lease })
+    const { revision } = await config.set({ rateLimit: 5 })
+    await config.set({ rateLimit: 6 })
+    await other.delete('app/locks/released')
+    await other.put('app/locks/held', '', { lease })
+    await other.put('app/checkout', '"invalid"', { lease })
+    expect(await rejectedPaths(config.rollback(revision))).toEqual([['checkout']])
+    await other.put('app/checkout', 'false', { lease })
+    const { value, skipped } = await config.rollback(revision)
+    expect(skipped).toEqual(['checkout', 'locks/held', 'locks/released'])
+    expect(value).toEqual({ ...DEFAULTS, checkout: false, rateLimit: 5 })
+    expect(await config.get()).toEqual(value)
   })
 
   test('rollback does not undo a change to a nested key', async () => {
