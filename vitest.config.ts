@@ -49,6 +49,10 @@ function project(name: string, options: ProjectOptions): TestProjectInlineConfig
   const alias = [
     { find: /^@quorate\/client$/, replacement: `${root}packages/client/src/index.ts` },
     { find: /^@quorate\/client\/rpc$/, replacement: `${root}packages/client/src/rpc.ts` },
+    {
+      find: /^@quorate\/client\/internal$/,
+      replacement: `${root}packages/client/src/internal/index.ts`,
+    },
     { find: /^@quorate\/grpc$/, replacement: `${root}packages/grpc/src/index.ts` },
   ]
   // Polling ends as soon as the condition holds, so only a failing test waits this long.

@@ -2,9 +2,10 @@ import { spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { indentJson, isJsonContainer, minifyJson } from '@quorate/client/internal'
 import { applyPatch, structuredPatch } from 'diff'
 import { CommandError } from './errors.ts'
-import { indentJson, isJsonContainer, minifyJson } from './output/values.ts'
+import { DIFF_LIMITS } from './output/diff.ts'
 
 /** A temporary file in which the user edits a value. It exists until `remove` is called. */
 export class EditBuffer {
@@ -88,9 +89,9 @@ export class EditBuffer {
   merge(base: Uint8Array | undefined, current: Uint8Array | undefined): void {
     const [from, theirs] = [this.#format(base), this.#format(current)]
     const mine = readFileSync(this.file, 'utf8')
-    const patch = structuredPatch('', '', from, mine, '', '', { context: 1 })
+    const patch = structuredPatch('', '', from, mine, '', '', { context: 1, ...DIFF_LIMITS })
     const both = `${CONFLICT_MARKER}${theirs}=======\n${mine}>>>>>>> yours\n`
-    writeFileSync(this.file, applyPatch(theirs, patch) || both)
+    writeFileSync(this.file, (patch && applyPatch(theirs, patch)) || both)
   }
 
   remove(): void {
@@ -100,8 +101,7 @@ export class EditBuffer {
   /** Formats a value for the editor. */
   #format(value: Uint8Array | undefined): string {
     const text = Buffer.from(value ?? []).toString()
-    const raw =
-      this.#isOneLine && isJsonContainer(text) ? indentJson(text, undefined, String) : text
+    const raw = (this.#isOneLine ? indentJson(text) : null) ?? text
     return raw === '' || raw.endsWith('\n') ? raw : `${raw}\n`
   }
 }

@@ -1,4 +1,5 @@
 import { QuorateError } from '@quorate/client'
+import { ImportError } from '@quorate/client/internal'
 import { lastFailure } from './fetch.ts'
 import { warn } from './output/terminal.ts'
 import { hasReason } from './reason.ts'
@@ -64,7 +65,8 @@ export async function orExit<T>(exitCode: number, call: Promise<T>, prefix = '')
 export function reportError(thrown: unknown): void {
   // The client has rejected a value that came from the command line.
   const isInvalid = thrown instanceof TypeError && Object(thrown).code === 'INVALID_ARGUMENT'
-  const error = isInvalid ? new CommandError(thrown.message, EXIT.badArguments) : thrown
+  let error = isInvalid ? new CommandError(thrown.message, EXIT.badArguments) : thrown
+  if (error instanceof ImportError) error = new CommandError(error.message, EXIT.badInput)
   if (!(error instanceof CommandError || error instanceof QuorateError)) throw error
   const advice = error instanceof CommandError ? error.advice : adviceFor(error)
   warn(`Error: ${messageOf(error)}\n${advice === undefined ? '' : `${advice}\n`}`)

@@ -1,17 +1,21 @@
 /** Export followed by import preserves every byte, even for hostile keys and values. */
-import { readdirSync, writeFileSync } from 'node:fs'
+
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
+import type { Item } from '@quorate/client/internal'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import fc from '../../../test/harness/fast-check.ts'
 import { temporaryDir } from '../../../test/harness/processes.ts'
 import { rounds } from '../../../test/harness/seed.ts'
 import { EditBuffer } from '../src/edit-buffer.ts'
+import * as env from '../src/files/env.ts'
 import { readFolder, writeFolder } from '../src/files/folder.ts'
-import { readItems, writeItems } from '../src/files/index.ts'
-import type { Format, Item } from '../src/files/item.ts'
-import { env, json, yaml } from '../src/files/text.ts'
+import { type Format, readItems, writeItems } from '../src/files/index.ts'
+import * as json from '../src/files/json.ts'
+import * as yaml from '../src/files/yaml.ts'
 
 const hostile = fc.constantFrom(
   ...[
@@ -53,6 +57,8 @@ const hostile = fc.constantFrom(
     '\u2028',
     '\r\n',
     '<<',
+    '{"<<":{"a":1},"b":"<<"}',
+    '["2001-01-01","\\ud800"]',
     '- a',
     '\ufeffa',
   ],
@@ -146,11 +152,10 @@ function envText(item: Item): Promise<string> {
   return text(Readable.from(env.write(Readable.from([item]))))
 }
 
+const toObject = (items: readonly Item[]) => Object.fromEntries(normalize(items))
+const read = (format: Format, text: string) => toObject(format.read(text))
+
 test('reads hand-written values literally', () => {
-  const read = (format: Format, text: string) =>
-    Object.fromEntries(
-      format.read(text).map(({ key, value }) => [`${key}`, `${Buffer.from(value)}`]),
-    )
   expect(read(yaml, 'version: 1.10\non: yes\nempty:\nlimits: { max: 5 }\n"a b": |\n  x\n')).toEqual(
     {
       ...{ version: '1.10', on: 'yes', empty: '', limits: '{"max":5}', 'a b': 'x\n' },
@@ -167,6 +172,115 @@ test('reads hand-written values literally', () => {
   expect(() => yaml.read('a: 1\na: 2')).toThrow('duplicate key: a')
   expect(yaml.read('a: !!binary AAE=')[0]?.value).toEqual(Buffer.from([0, 1]))
   expect(() => yaml.read('a: !mine x')).toThrow('invalid YAML')
+})
+
+test.each([
+  [
+    'export A=1\r\n\r\n  # B=2\r\nC = x y  # note\r\nD=\r\nE= # none',
+    { A: '1', C: 'x y', D: '', E: '' },
+  ],
+  ['A="x\n# B=1\ny" # note\nC="1\\n2"', { A: 'x\n# B=1\ny', C: '1\n2' }],
+  ['A=\'["a","#b"]\'\nB={"a":"b=c"}\nC="a#b"', { A: '["a","#b"]', B: '{"a":"b=c"}', C: 'a#b' }],
+  ["A='$(a)\\n\\'\nB='b'\nC=pa$s\\t", { A: '$(a)\\n\\', B: 'b', C: 'pa$s\\t' }],
+  ['__proto__=1\nexport=2', { ['__proto__']: '1', export: '2' }],
+])('reads the .env file %j', (text, expected) => {
+  expect(read(env, text)).toEqual(expected)
+})
+
+test.each([
+  'HOSTS="[\\"a\\",\\"b\\"]"',
+  'A="C:\\\\dir"',
+  'PASSWORD=k3#x9',
+  'COLOR=#fff',
+  'A="open',
+  'A="open\nB="b"',
+  "A='it's'",
+  'A="a" b',
+  'A=a \\\nB=b',
+  'A=$(date)',
+  'A',
+  'A: 1',
+  'a/b=1',
+  '<a href="x">502 Bad Gateway</a>',
+])('rejects the .env line %j', (line) => {
+  expect(() => env.read(`OK=1\n${line}\n`)).toThrow(/^line 2 is not NAME=value/)
+})
+
+test.each([
+  ['a: &a {x: 1, y: 1}\nb: {y: 2, <<: *a}', { a: '{"x":1,"y":1}', b: '{"y":2,"x":1}' }],
+  ['a: {<<: [{x: 1}, {x: 2, y: 2}]}', { a: '{"x":1,"y":2}' }],
+  ['<<: {a: 1.10, b: 1}\nb: &v 2.0\nc: *v', { a: '1.10', b: '2.0', c: '2.0' }],
+  ['a: {"<<": 1, 1.10: ~, b}', { a: '{"<<":1,"1.10":null,"b":null}' }],
+  ['a: 12345678901234567890\nb: [2001-01-01]', { a: '12345678901234567890', b: '["2001-01-01"]' }],
+  ['%YAML 1.1\n---\na: [2001-01-01, on]', { a: '["2001-01-01",true]' }],
+])('reads the YAML file %j', (text, expected) => {
+  expect(read(yaml, text)).toEqual(expected)
+})
+
+/** Returns a YAML file in which each of 30 anchors uses the previous one twice. */
+const bomb = (use: (alias: string) => string) =>
+  Array.from({ length: 30 }, (_, i) => `a${i}: &a${i} ${i ? use(`*a${i - 1}`) : '{x: 1}'}`).join(
+    '\n',
+  )
+
+test.each([
+  [env, 'A=1\nA=2', 'duplicate key: A'],
+  [json, '{"a":1,"\\u0061":2}', 'duplicate key: a'],
+  [json, '{"a":[{"b":1,"b":2}]}', 'duplicate key: b'],
+  [json, '{"a":"\\ud800"}', 'not valid Unicode'],
+  [json, `{"a":${'['.repeat(20_000)}${']'.repeat(20_000)}}`, 'levels deep'],
+  [yaml, `a: ${'['.repeat(20_000)}${']'.repeat(20_000)}`, 'invalid YAML'],
+  [yaml, 'a: {b: 1, b: 2}', 'duplicate key: b'],
+  [yaml, 'a: 1\n---\nb: 2', 'several YAML documents'],
+  [yaml, '# nothing', 'must contain a YAML mapping'],
+  [yaml, 'a: [12345678901234567890]', 'in quotes'],
+  [yaml, 'a: [.nan]', 'in quotes'],
+  [yaml, 'a: !!set {x, y}', 'unsupported YAML tag'],
+  [yaml, 'a: [!!binary AAE=]', 'whole value'],
+  [yaml, '[a]: 1', 'key must be a string'],
+  [yaml, 'a: {<<: 1}', 'invalid YAML'],
+  [yaml, 'a: *missing', 'invalid YAML'],
+  [yaml, 'a: &a {<<: *a}', 'circular'],
+  [yaml, bomb((alias) => `[${alias}, ${alias}]`), 'too large'],
+  [yaml, bomb((alias) => `{<<: [${alias}, ${alias}]}`), 'too large'],
+])('rejects a file that it would misread (%#)', (format, text, message) => {
+  expect(() => format.read(text)).toThrow(message)
+})
+
+test('a YAML anchor can be used many times', () => {
+  const uses = Array.from({ length: 300 }, (_, i) => `k${i}: {<<: *a, y: *a}`)
+  expect(read(yaml, ['a: &a {x: 1}', ...uses].join('\n')).k299).toBe('{"x":1,"y":{"x":1}}')
+})
+
+test.each([json, yaml])('exports deeply nested JSON as a string (%#)', async (format) => {
+  const value = Buffer.from(`${'['.repeat(1000)}${Array(1000).fill(0)}${']'.repeat(1000)}`)
+  const file = await text(Readable.from(format.write(toAsync([{ key: Buffer.from('a'), value }]))))
+  expect(file.length).toBeLessThan(2 * value.length)
+  expect(read(format, file)).toEqual({ a: `${value}` })
+})
+
+test('reads a mounted ConfigMap, and reports its hidden files', () => {
+  const dir = temporaryDir(onTestFinished)
+  mkdirSync(join(dir, '..2026_01_01/sub'), { recursive: true })
+  for (const name of ['a', 'sub/b', '.c']) writeFileSync(join(dir, '..2026_01_01', name), name)
+  symlinkSync('..2026_01_01', join(dir, '..data'))
+  for (const name of ['a', 'sub', '.c']) symlinkSync(`..data/${name}`, join(dir, name))
+  const hidden: string[] = []
+  const items = readFolder(dir, (key) => hidden.push(`${key}`))
+  expect([toObject(items), hidden]).toEqual([{ a: 'a', 'sub/b': 'sub/b' }, ['.c']])
+})
+
+test.each([
+  ['no such file', (path: string) => symlinkSync('missing', path)],
+  ['outside', (path: string) => symlinkSync(process.execPath, path)],
+  ['hidden', (path: string) => symlinkSync('.secret', path)],
+  ['more than once', (path: string) => symlinkSync('.', path)],
+  ['not a regular file', (path: string) => execFileSync('mkfifo', [path])],
+])('rejects a directory with an entry that it cannot read: %s', (message, create) => {
+  const dir = temporaryDir(onTestFinished)
+  writeFileSync(join(dir, '.secret'), '')
+  create(join(dir, 'a'))
+  expect(() => readFolder(dir)).toThrow(message)
 })
 
 test('an interrupted export leaves no file behind', async () => {

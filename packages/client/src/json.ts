@@ -7,7 +7,7 @@ interface NativeBase64Decoder {
   readonly fromBase64?: (text: string) => Uint8Array
 }
 
-function fromBase64(text: string): Uint8Array {
+export function fromBase64(text: string): Uint8Array {
   const native = (Uint8Array as NativeBase64Decoder).fromBase64
   if (native) return native.call(Uint8Array, text)
   const binary = atob(text)

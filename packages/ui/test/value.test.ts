@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { cpuTimeMs } from '../../../test/harness/cpu.ts'
 import { bytes } from '../../../test/harness/encoding.ts'
 import { formatKey, previewValue, toRaw } from '../src/keys/raw.ts'
 import { summarize } from '../src/keys/summary.ts'
@@ -27,6 +28,19 @@ test('editing JSON changes only what the user changed', () => {
   expect(format(spaced, 'json')).toBe(text(spaced))
   const edited = parse('{\n  "a b": 1.10\n}', 'json', bytes('{"a b":1}'))
   expect(text(edited)).toBe('{"a b":1.10}')
+})
+
+test('deeply nested JSON is shown as it is, and is not offered as YAML', () => {
+  const value = bytes(`${'['.repeat(200)}${Array(1000).fill(0)}${']'.repeat(200)}`)
+  expect(availableFormats(value)).toEqual(['json', 'text', 'hex'])
+  expect(format(value, 'json')).toBe(text(value))
+})
+
+test('recognizes YAML without parsing it, which can take quadratic time', () => {
+  const before = cpuTimeMs()
+  expect(availableFormats(bytes(`a: [&a [],${'*a,'.repeat(10_000)}]`))).toContain('yaml')
+  expect(availableFormats(bytes(']'.repeat(99_000)))).not.toContain('yaml')
+  expect(cpuTimeMs() - before).toBeLessThan(2000)
 })
 
 test('reports invalid JSON and hex', () => {

@@ -1,9 +1,8 @@
 import type { Client } from '@quorate/client'
+import { type Item, readPages } from '@quorate/client/internal'
 import type { Command } from 'commander'
-import { readPages } from '../bulk.ts'
 import { connect } from '../connect.ts'
 import { formatOption, writeItems } from '../files/index.ts'
-import type { Item } from '../files/item.ts'
 import { example, prose } from '../help.ts'
 import { progress } from '../progress.ts'
 import { parseInteger } from '../ranges.ts'
@@ -66,7 +65,7 @@ async function* readEntries(
   for await (const page of readPages(client, Buffer.from(prefix), rev)) {
     total ||= page.count
     for (const { keyBytes, value, lease } of page) {
-      if (lease > 0n && !leased) counts.leased++
+      if (lease !== 0n && !leased) counts.leased++
       else {
         counts.keys++
         yield { key: keyBytes.subarray(length), value }

@@ -4,7 +4,7 @@ import { connect } from '../connect.ts'
 import { CommandError } from '../errors.ts'
 import { example } from '../help.ts'
 import { messageOption } from '../message-option.ts'
-import { changeRow, formatChange } from '../output/changes.ts'
+import { changeRow, formatChange, formatSkipped } from '../output/changes.ts'
 import { show } from '../output/show.ts'
 import { paintFor } from '../output/terminal.ts'
 import { hintPrefix } from '../prefix-hint.ts'
@@ -24,7 +24,8 @@ export function register(program: Command): void {
     .description(
       `Restore a key or a range of keys to an earlier revision.
 
-All keys change atomically, in one new revision. Keys that were created since then are deleted.
+All keys change atomically, in one new revision. Keys that were created since then are deleted. Keys
+that have a lease or had one then, such as locks and service registrations, are skipped.
 
 etcd does not support this command.`,
     )
@@ -43,17 +44,24 @@ etcd does not support this command.`,
         const paint = paintFor(process.stderr)
         for (const change of preview.changes)
           process.stderr.write(formatChange(change, true, paint))
+        if (preview.changed) process.stderr.write(formatSkipped(preview.skipped))
         if (preview.changed && !(await confirm(`Restore revision ${to}?`)))
           throw new CommandError('Canceled. Nothing was changed.')
         ifUnchangedSince = preview.revision
       }
       const result = await client.rollback(keys, to, { dryRun, message, ifUnchangedSince })
-      const { revision, changed, changes } = result
+      const { revision, changed, changes, skipped } = result
       show(command, {
-        simple: () => ({ styled: describe(result, to, dryRun) }),
-        json: () => ({ revision, changed, ...(dryRun && { changes: changes.map(changeRow) }) }),
+        simple: () => ({ styled: formatSkipped(skipped) + describe(result, to, dryRun) }),
+        json: () => ({
+          revision,
+          changed,
+          ...(dryRun && { changes: changes.map(changeRow) }),
+          skipped: skipped.map((key) => Buffer.from(key)),
+        }),
       })
-      if (!changed && keys instanceof Uint8Array) await hintPrefix(client, key)
+      if (!changed && skipped.length === 0 && keys instanceof Uint8Array)
+        await hintPrefix(client, key)
       if (!dryRun) await settleIfRequested(client, options, { header: { revision } })
     })
   example(
@@ -65,11 +73,12 @@ etcd does not support this command.`,
 }
 
 function describe(
-  { revision, changed, changes }: RollbackResult,
+  { revision, changed, changes, skipped }: RollbackResult,
   to: bigint,
   dryRun: boolean,
 ): string {
-  if (!changed) return `The keys already match revision ${to}. Nothing to change.\n`
+  const others = skipped.length > 0 ? 'All other keys' : 'The keys'
+  if (!changed) return `${others} already match revision ${to}. Nothing to change.\n`
   if (!dryRun) return `Restored revision ${to} as revision ${revision}.\n`
   const paint = paintFor(process.stdout)
   const lines = changes.map((change) => formatChange(change, true, paint))

@@ -1,14 +1,14 @@
 import type { Client, Entry } from '@quorate/client'
+import { encodeKey, encodeValue } from '@quorate/client/internal'
 import type { Command } from 'commander'
 import { connect } from '../connect.ts'
 import { CommandError } from '../errors.ts'
-import { encodeKey, encodeValue } from '../files/item.ts'
 import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { show } from '../output/show.ts'
 import { type Paint, paintFor, print, printable } from '../output/terminal.ts'
 import { formatSize } from '../output/units.ts'
-import { formatValue, isText } from '../output/values.ts'
+import { isText, showValue } from '../output/values.ts'
 import { parseKeyAtRevision } from '../versions.ts'
 
 interface ShowOptions {
@@ -23,7 +23,8 @@ export function register(program: Command): void {
     .description(
       `Show values in a readable format.
 
-JSON is formatted, and binary data is shown as a hex dump. With -w json, text is not base64-encoded.`,
+JSON is formatted, and binary data is shown as a hex dump. Long values are cut off, unless you use
+--raw. With -w json, text is not base64-encoded.`,
     )
     .option('--prefix', 'show all keys with this prefix')
     .option('--raw', 'print only the exact bytes of the value')
@@ -79,7 +80,7 @@ async function* readEntries(client: Client, text: string, prefix: boolean): Asyn
 }
 
 function rowOf({ keyBytes, value, revision, version, lease }: Entry): object {
-  const more = lease > 0n && { lease: lease.toString(16) }
+  const more = lease !== 0n && { lease: lease.toString(16) }
   return { key: encodeKey(keyBytes), value: encodeValue(value), revision, version, ...more }
 }
 
@@ -91,10 +92,10 @@ function formatEntry({ keyBytes, value, revision, version, lease }: Entry, paint
     `revision ${revision}`,
     `version ${version}`,
     formatSize(value.length),
-    ...(lease > 0n ? [`lease ${lease.toString(16)}`] : []),
+    ...(lease !== 0n ? [`lease ${lease.toString(16)}`] : []),
   ]
   const isTruncated = value.length > MAX_DUMP_BYTES && !isText(value)
-  const text = formatValue(isTruncated ? value.subarray(0, MAX_DUMP_BYTES) : value, paint)
+  const text = showValue(isTruncated ? value.subarray(0, MAX_DUMP_BYTES) : value, paint)
   const head = `${paint('bold', printable(keyBytes))}  ${paint('dim', details.join(', '))}`
   const rest = isTruncated
     ? paint('dim', `… ${formatSize(value.length - MAX_DUMP_BYTES)} more\n`)

@@ -1,7 +1,7 @@
 import type { Change } from '@quorate/client'
+import { encodeKey, encodeValue } from '@quorate/client/internal'
 import type { Command } from 'commander'
 import { connect } from '../connect.ts'
-import { encodeKey, encodeValue } from '../files/item.ts'
 import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { diffValues } from '../output/diff.ts'

@@ -17,9 +17,9 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, join, relative, sep } from 'node:path'
-import { CommandError } from '../errors.ts'
+import { ImportError, type Item } from '@quorate/client/internal'
+import { CommandError, EXIT, fileError } from '../errors.ts'
 import { printable } from '../output/terminal.ts'
-import type { Item } from './item.ts'
 
 function keyToPath(key: Uint8Array): string[] {
   const text = Buffer.from(key).toString('latin1')
@@ -104,18 +104,55 @@ function firstFree(path: string, create: (path: string) => void): string {
     }
 }
 
-/** Reads one key per file. Skips dotfiles and symbolic links. */
-export function readFolder(root: string): readonly Item[] {
-  return readdirSync(root, { withFileTypes: true, recursive: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => join(entry.parentPath, entry.name))
-    .map((file) => ({ file, names: relative(root, file).split(sep) }))
-    .filter(({ names }) => names.every((name) => !name.startsWith('.')))
-    .map(({ file, names }) => ({
-      key: pathToKey(names),
-      // Read lazily, because the files may not all fit in memory.
-      get value() {
-        return readFileSync(file)
-      },
-    }))
+/**
+ * Reads one key per file, and passes the keys of hidden files and directories to `onHidden`. Throws
+ * if it cannot read any other entry.
+ */
+export function readFolder(root: string, onHidden?: (key: Uint8Array) => void): readonly Item[] {
+  const top = realpathSync(root)
+  const folders = new Set<string>()
+  const read = (names: readonly string[]): Item[] => {
+    const path = join(root, ...names)
+    const key = pathToKey(names)
+    if (names.at(-1)?.startsWith('.')) {
+      if (!names.at(-1)?.startsWith(KUBERNETES_PREFIX)) onHidden?.(key)
+      return []
+    }
+    const real = reading(path, () => realpathSync(path))
+    // Otherwise, a link in a repository could publish a secret of the machine or of `.git`.
+    if (relative(top, real).split(sep).some(isOutOfReach))
+      throw new ImportError(`${path} links to a hidden file, or to a file outside ${root}`)
+    const stats = statSync(real)
+    if (stats.isFile())
+      return [
+        {
+          key,
+          // Read lazily, because the files may not all fit in memory.
+          get value() {
+            return reading(path, () => readFileSync(real))
+          },
+        },
+      ]
+    if (!stats.isDirectory()) throw new ImportError(`${path} is not a regular file or a directory`)
+    if (folders.has(real)) throw new ImportError(`a link makes ${path} appear more than once`)
+    folders.add(real)
+    return reading(path, () => readdirSync(real)).flatMap((name) => read([...names, name]))
+  }
+  if (!statSync(top).isDirectory()) throw new ImportError(`${root} is not a directory`)
+  return read([])
+}
+
+/** In a mounted ConfigMap or Secret, each file links into a directory whose name starts so. */
+const KUBERNETES_PREFIX = '..'
+
+function isOutOfReach(name: string): boolean {
+  return name === '..' || (name.startsWith('.') && !name.startsWith(KUBERNETES_PREFIX))
+}
+
+function reading<T>(path: string, read: () => T): T {
+  try {
+    return read()
+  } catch (error) {
+    throw fileError(path, error, EXIT.badInput)
+  }
 }

@@ -1,16 +1,29 @@
 /** Reads and writes the files of `quorate import` and `quorate export`. */
-import { isUtf8 } from 'node:buffer'
 import { createWriteStream, readFileSync, renameSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
+import { decodeFile, type Item } from '@quorate/client/internal'
 import { Option } from 'commander'
 import { CommandError, EXIT, fileError } from '../errors.ts'
 import { readAll } from '../input.ts'
 import { print, printable } from '../output/terminal.ts'
 import { withCleanup } from '../temporary.ts'
-import { type Format, type Item, inputError } from './item.ts'
 import { resolveOutputFile } from './output-file.ts'
+
+/** A text file format for keys. */
+export interface Format {
+  /** Yields chunks, so that the whole file is never in memory. */
+  readonly write: (items: AsyncIterable<Item>) => AsyncIterable<string>
+  /** Throws an ImportError unless it understands the whole text. */
+  readonly read: (text: string) => readonly Item[]
+}
+
+const TEXT_FORMATS = {
+  json: (): Promise<Format> => import('./json.ts'),
+  yaml: (): Promise<Format> => import('./yaml.ts'),
+  env: (): Promise<Format> => import('./env.ts'),
+}
 
 const FORMATS = ['json', 'yaml', 'env', 'folder'] as const
 type Name = (typeof FORMATS)[number]
@@ -36,10 +49,6 @@ function detectFormat(file: string | undefined, explicit: Name | undefined): Nam
   )
 }
 
-async function textFormat(name: Exclude<Name, 'folder'>): Promise<Format> {
-  return (await import('./text.ts'))[name]
-}
-
 /** Writes items to `file`, replacing it atomically. Writes to stdout if `file` is undefined. */
 export async function writeItems(
   items: AsyncIterable<Item>,
@@ -50,13 +59,13 @@ export async function writeItems(
   if (file === undefined) {
     if (name === 'folder')
       throw new CommandError('--format folder requires --output', EXIT.badArguments)
-    for await (const chunk of (await textFormat(name)).write(items))
+    for await (const chunk of (await TEXT_FORMATS[name]()).write(items))
       await print(process.stdout.isTTY ? printable(chunk, true) : chunk)
     return
   }
   try {
     if (name === 'folder') await (await import('./folder.ts')).writeFolder(file, items)
-    else await writeFile(file, (await textFormat(name)).write(items))
+    else await writeFile(file, (await TEXT_FORMATS[name]()).write(items))
   } catch (error) {
     throw toCommandError(file, error)
   }
@@ -71,19 +80,22 @@ async function writeFile(file: string, text: AsyncIterable<string>): Promise<voi
   })
 }
 
-/** Reads items from `file`, or from stdin if `file` is `-`. */
+/**
+ * Reads items from `file`, or from stdin if `file` is `-`. `onHidden` receives the key of each
+ * hidden file or subdirectory that is left out.
+ */
 export async function readItems(
   file: string,
   explicit: Name | undefined,
+  onHidden?: (key: Uint8Array) => void,
 ): Promise<readonly Item[]> {
   const isInput = file === '-'
   try {
     if (!isInput) statSync(file)
     const name = detectFormat(isInput ? undefined : file, explicit)
-    if (name === 'folder') return (await import('./folder.ts')).readFolder(file)
+    if (name === 'folder') return (await import('./folder.ts')).readFolder(file, onHidden)
     const bytes = isInput ? await readAll() : readFileSync(file)
-    if (!isUtf8(bytes)) throw inputError(`${file} is not valid UTF-8`)
-    return (await textFormat(name)).read(bytes.toString().replace(/^\ufeff/, ''))
+    return (await TEXT_FORMATS[name]()).read(decodeFile(file, bytes))
   } catch (error) {
     throw toCommandError(file, error)
   }

@@ -1,5 +1,6 @@
-/** Formats the changes that `history` and `rollback` print. */
+/** Formats the changes that `history`, `rollback` and `import` print. */
 import type { Change } from '@quorate/client'
+import { clip } from '@quorate/client/internal'
 import { diffValues } from './diff.ts'
 import { type Paint, printable, truncate } from './terminal.ts'
 import { summarizeValue } from './values.ts'
@@ -26,4 +27,16 @@ export function formatChange(change: Change, withDiff: boolean, paint: Paint): s
   const lease = entry.lease === 0n ? '' : ` (lease ${entry.lease.toString(16)})`
   const line = truncate(`  ${key}  ${summarizeValue(entry.value)}`, lease.length)
   return `${line}${paint('dim', lease)}\n${diff}`
+}
+
+/** The maximum number of skipped keys that are named. The machine-readable formats list all. */
+const MAX_SKIPPED = 10
+
+/** Returns the lines that report the keys that a rollback or an import skips because of a lease. */
+export function formatSkipped(keys: readonly (string | Uint8Array)[]): string {
+  if (keys.length === 0) return ''
+  const names = keys.slice(0, MAX_SKIPPED).map((key) => truncate(`  ${clip(printable(key))}`))
+  if (keys.length > MAX_SKIPPED) names.push(`  and ${keys.length - MAX_SKIPPED} more`)
+  const count = keys.length === 1 ? '1 key' : `${keys.length} keys`
+  return `Skipped ${count} with a lease:\n${names.join('\n')}\n`
 }

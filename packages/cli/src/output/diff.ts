@@ -1,11 +1,13 @@
+import { clip } from '@quorate/client/internal'
 import { type StructuredPatchHunk, structuredPatch } from 'diff'
 import type { Paint } from './terminal.ts'
 import { formatValue } from './values.ts'
 
 /**
- * How long to spend computing a diff, in milliseconds. After that, every line is shown as changed.
+ * Limits on computing a diff, which takes time proportional to the number of edits times the number
+ * of lines. Beyond them, every line counts as changed. The timeout is in milliseconds.
  */
-const TIMEOUT_MS = 2000
+export const DIFF_LIMITS = { maxEditLength: 1000, timeout: 1000 }
 
 /** Returns a unified diff of two values, or an empty string if they are equal. */
 export function diffValues(
@@ -23,29 +25,24 @@ export function diffValues(
   return diffTexts(from, to, paint)
 }
 
-/** Returns the diff hunks of two texts that are already escaped for the terminal. */
+const STYLES = { '@': 'cyan', '-': 'red', '+': 'green', '\\': 'dim' } as const
+
+/** Returns the diff hunks of two texts that are already escaped. A long diff is cut off. */
 export function diffTexts(from: string, to: string, paint: Paint): string {
-  const patch = structuredPatch('', '', from, to, '', '', { context: 3, timeout: TIMEOUT_MS })
-  const hunks = patch?.hunks ?? [replaceAllHunk(from, to)]
-  return hunks.map((hunk) => formatHunk(hunk, paint)).join('')
+  const patch = structuredPatch('', '', from, to, '', '', { context: 3, ...DIFF_LIMITS })
+  const text = (patch?.hunks ?? [replaceAllHunk(from, to)]).map(formatHunk).join('\n')
+  const highlight = (kept: string) =>
+    kept.replace(/^[-+@\\].*/gm, (line) => paint(STYLES[line[0] as keyof typeof STYLES], line))
+  return text && `${clip(text, highlight)}\n`
 }
 
-function formatHunk(hunk: StructuredPatchHunk, paint: Paint): string {
-  const { oldStart, oldLines, newStart, newLines, lines } = hunk
-  const head = paint('cyan', `@@ -${oldStart},${oldLines} +${newStart},${newLines} @@`)
-  const painted = lines.map((line) => {
-    const style = { '-': 'red', '+': 'green', '\\': 'dim' } as const
-    const lineStyle = style[line[0] as keyof typeof style]
-    return lineStyle === undefined ? line : paint(lineStyle, line)
-  })
-  return [head, ...painted].map((line) => `${line}\n`).join('')
+function formatHunk({ oldStart, oldLines, newStart, newLines, lines }: StructuredPatchHunk) {
+  return `@@ -${oldStart},${oldLines} +${newStart},${newLines} @@\n${lines.join('\n')}`
 }
 
 function replaceAllHunk(from: string, to: string): StructuredPatchHunk {
-  const [old, updated] = [from, to].map((text) => text.replace(/\n$/, '').split('\n')) as [
-    string[],
-    string[],
-  ]
+  const linesOf = (text: string) => (text === '' ? [] : text.replace(/\n$/, '').split('\n'))
+  const [old, updated] = [linesOf(from), linesOf(to)]
   return {
     ...{ oldStart: 1, oldLines: old.length, newStart: 1, newLines: updated.length },
     lines: [...old.map((line) => `-${line}`), ...updated.map((line) => `+${line}`)],

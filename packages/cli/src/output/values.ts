@@ -1,5 +1,6 @@
 /** Formats values for display: text as is, JSON indented, and binary data as a hex dump. */
 import { isUtf8 } from 'node:buffer'
+import { clip, indentJson, isJsonContainer, JSON_TOKENS } from '@quorate/client/internal'
 import { type Paint, printable } from './terminal.ts'
 import { formatSize } from './units.ts'
 
@@ -13,63 +14,31 @@ export function isText(value: Uint8Array): boolean {
 
 /** Formats a value on a single line. */
 export function summarizeValue(value: Uint8Array): string {
-  return isText(value) ? printable(value) : `(${formatSize(value.length)}, binary)`
+  return isText(value)
+    ? clip(Buffer.from(value).toString(), printable)
+    : `(${formatSize(value.length)}, binary)`
 }
 
-const plain: Paint = (_, text) => text
-
-/** Formats a value on multiple lines. No final newline is added to text that has none. */
-export function formatValue(value: Uint8Array, paint = plain): string {
-  if (!isText(value)) return dump(value, paint)
+/** Formats a whole value on multiple lines. No final newline is added to text that has none. */
+export function formatValue(value: Uint8Array): string {
+  if (!isText(value)) return dump(value, (_, text) => text)
   const text = Buffer.from(value).toString()
-  return isJsonContainer(text) ? indentJson(text, paint) : printable(text, true)
+  return printable(indentJson(text) ?? text, true)
 }
 
-/** Matches JSON tokens: strings, punctuation, numbers and literals. */
-const TOKENS = /"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g
-
-/** Removes the whitespace between JSON tokens. */
-export function minifyJson(json: string): string {
-  return (json.match(TOKENS) ?? []).join('')
-}
-
-/** Reports whether the text is a JSON object or array. */
-export function isJsonContainer(text: string): boolean {
-  if (!/^\s*[[{]/.test(text)) return false
-  try {
-    JSON.parse(text)
-    return true
-  } catch {
-    return false
-  }
-}
-
-/**
- * Indents JSON without changing its tokens. Parsing and serializing it would round large numbers
- * and drop duplicate keys.
- */
-export function indentJson(json: string, paint = plain, shown = printable): string {
-  const tokens: readonly string[] = json.match(TOKENS) ?? []
-  let depth = 0
-  const line = () => `\n${'  '.repeat(depth)}`
-  const parts = tokens.map((token, i) => {
-    const next = tokens[i + 1] ?? ''
-    if (token === ':') return ': '
-    if (token === ',') return `,${line()}`
-    if (/^[{[]$/.test(token)) {
-      if (/^[}\]]$/.test(next)) return token
-      depth++
-      return token + line()
-    }
-    if (/^[}\]]$/.test(token)) {
-      if (/^[{[]$/.test(tokens[i - 1] ?? '')) return token
-      depth--
-      return line() + token
-    }
-    const style = next === ':' ? 'cyan' : token.startsWith('"') ? 'green' : 'magenta'
-    return paint(style, shown(token))
-  })
-  return parts.join('')
+/** Formats a value in color, and cuts off long text. */
+export function showValue(value: Uint8Array, paint: Paint): string {
+  if (!isText(value)) return dump(value, paint)
+  const highlight = (json: string) =>
+    json.replace(JSON_TOKENS, (token, at: number) => {
+      if ('{}[],:'.includes(token)) return token
+      if (json[at + token.length] === ':') return paint('cyan', token)
+      return paint(token.startsWith('"') ? 'green' : 'magenta', token)
+    })
+  return clip(
+    formatValue(value),
+    isJsonContainer(Buffer.from(value).toString()) ? highlight : String,
+  )
 }
 
 /** Returns a hex dump with 16 bytes per line: offset, hexadecimal and ASCII. */

@@ -47,15 +47,6 @@ test('imports, edits, diffs and exports keys', async () => {
   expect(await quorate(['export', 'app/', '--format', 'yaml'])).toBe('limits: "off"\n')
 })
 
-test('import --delete keeps the keys that have a lease', async () => {
-  const [, lease = ''] = (await quorate(['lease', 'grant', '3600'])).split(' ')
-  await quorate(['put', 'held/lock', 'x', '--lease', lease])
-  await quorate(['put', 'held/plain', 'x'])
-  expect(await quorate(['import', '-', 'held/', '--delete'], {}, '{"a":1}')).toContain('deleted 1')
-  expect(await quorate(['ls', 'held/'])).toBe('held/ (2)\n├─ a\n└─ lock\n')
-  await quorate(['lease', 'revoke', lease])
-})
-
 test('history shows escaped messages, and rollback undoes the changes', async () => {
   const first = await quorate(['put', 'undo/a', '1', '-w', 'json'])
   const to = String(JSON.parse(first).header.revision)

@@ -1,4 +1,5 @@
 /** Computes a line diff with word-level highlights. */
+import { indentJson } from '@quorate/client/internal'
 import { diffArrays, diffWordsWithSpace } from 'diff'
 import { decodeText, hex } from '../keys/raw.ts'
 
@@ -14,7 +15,6 @@ const MAX_BYTES = 100_000
 const MAX_EDITS = 300
 /** The number of unchanged lines shown around a change. */
 const CONTEXT = 2
-const MAX_INDENT = 20
 /** Long lines are split, so that a line limit also limits the size on the page. */
 const CHUNK = /.{1,240}/gsu
 const INVISIBLE = /(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu
@@ -44,23 +44,9 @@ function toHex(value: Uint8Array): string {
     .trimEnd()
 }
 
-/** Indents JSON token by token, because reserializing would round numbers and drop duplicates. */
 function toPrettyText(value: Uint8Array): string | null {
   const text = decodeText(value)
-  try {
-    JSON.parse(text ?? '')
-  } catch {
-    return text
-  }
-  let depth = 0
-  const newline = () => `\n${'  '.repeat(Math.min(depth, MAX_INDENT))}`
-  return (text ?? '').replace(/"(?:[^"\\]|\\.)*"|\[\]|\{\}|[[\]{},:]|\s+/g, (token) => {
-    if (token === '[' || token === '{') depth++
-    if (token === ']' || token === '}') depth--
-    if (token === '[' || token === '{' || token === ',') return token + newline()
-    if (token === ']' || token === '}') return newline() + token
-    return token === ':' ? ': ' : token.trim()
-  })
+  return text && (indentJson(text) ?? text)
 }
 
 function splitLines(text: string | null): string[] | undefined {

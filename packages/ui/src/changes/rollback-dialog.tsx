@@ -1,12 +1,14 @@
 /** Previews a rollback, and makes only the changes that the preview listed. */
 import type { RollbackResult } from '@quorate/client'
 import { useEffect, useState } from 'preact/hooks'
+import { rawOf } from '../keys/raw.ts'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { hasReason } from '../reason.ts'
 import type { Session } from '../session.ts'
 import { ChangeList, kindOf } from './change-list.tsx'
 import { describeScope, type Scope, toClientKeys } from './scope.ts'
+import { describeSkipped, Skipped } from './skipped.tsx'
 import { trackChange } from './track-change.tsx'
 
 export interface RollbackTarget {
@@ -51,7 +53,9 @@ export function RollbackDialog({ session, keys, revision, isUndo, onClose }: Rol
       const options = { ifUnchangedSince: preview.revision, message }
       const result = await client.rollback(range, revision, options)
       const title = isUndo ? `Undid revision ${undone}` : `Restored revision ${revision}`
-      trackChange(session, result.revision, title)
+      const skipped = describeSkipped(result.skipped.length)
+      const outcome = result.changed ? title : 'Nothing was restored'
+      trackChange(session, result.revision, skipped ? `${outcome}.${skipped}` : outcome)
     } catch (thrown) {
       if (!hasReason(thrown, 'rollbackConflict')) throw new Error(explain(thrown))
       setPreview(null)
@@ -82,8 +86,12 @@ export function RollbackDialog({ session, keys, revision, isUndo, onClose }: Rol
         )}
         {error !== null && <Failure>{error}</Failure>}
         {preview === null && error === null && <p class="hint">Loading the preview…</p>}
+        {preview && <Skipped keys={preview.skipped.map(rawOf)} />}
         {preview?.changed === false && (
-          <p class="note">There is nothing to restore, because that is the current state.</p>
+          <p class="note">
+            There is nothing to restore
+            {preview.skipped.length === 0 && ', because that is the current state'}.
+          </p>
         )}
         {isReady && (
           <>

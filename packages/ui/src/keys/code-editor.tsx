@@ -39,17 +39,18 @@ const THEME = EditorView.theme({
   '.cm-tooltip': { background: 'var(--surface)', borderColor: 'var(--edge)' },
 })
 
+const MAX_MARKED_ERRORS = 20
+
 const yamlLinter = linter(({ state: { doc } }) => {
   if (doc.length > MAX_YAML_CHARS) return []
   // The check for duplicate keys takes quadratic time, so it runs only when the value is saved.
-  return parseDocument(doc.toString(), { uniqueKeys: false, prettyErrors: false }).errors.map(
-    ({ pos: [from, to], message }) => ({
-      from: Math.min(from, doc.length),
-      to: Math.min(to, doc.length),
-      severity: 'error',
-      message,
-    }),
-  )
+  const { errors } = parseDocument(doc.toString(), { uniqueKeys: false, prettyErrors: false })
+  return errors.slice(0, MAX_MARKED_ERRORS).map(({ pos: [from, to], message }) => ({
+    from: Math.min(from, doc.length),
+    to: Math.min(to, doc.length),
+    severity: 'error',
+    message,
+  }))
 })
 
 /** `JSON.parse` does not always report a position. The syntax tree then provides it. */

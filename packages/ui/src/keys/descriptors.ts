@@ -4,6 +4,7 @@
  */
 import { createFileRegistry, fromBinary, toJsonString } from '@bufbuild/protobuf'
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
+import { indentJson } from '@quorate/client/internal'
 
 export interface Descriptors {
   /** The full names of all message types, sorted. */
@@ -21,7 +22,8 @@ export function readDescriptors(file: Uint8Array): Descriptors {
     show: (type, value) => {
       const schema = registry.getMessage(type)
       if (schema === undefined) throw new Error(`Unknown message type ${type}.`)
-      return toJsonString(schema, fromBinary(schema, value), { registry, prettySpaces: 2 })
+      const json = toJsonString(schema, fromBinary(schema, value), { registry })
+      return indentJson(json) ?? json
     },
   }
 }

@@ -1,7 +1,17 @@
 /** A folder's header, with the actions on all of its keys. */
+
+import {
+  applyImport,
+  decodeFile,
+  ImportError,
+  type ImportPlan,
+  parseItems,
+  planImport,
+} from '@quorate/client/internal'
 import { Download, History, Plus, Trash2, Upload } from 'lucide'
 import { Fragment } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
+import { describeSkipped, Skipped } from '../changes/skipped.tsx'
 import { trackChange } from '../changes/track-change.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
@@ -12,7 +22,6 @@ import { Menu } from '../parts/menu.tsx'
 import { hrefOf, navigate } from '../router.ts'
 import { clusterName, type Session } from '../session.ts'
 import { Heading } from './heading.tsx'
-import { parseItems } from './item.ts'
 import {
   formatKey,
   formatKeyCount,
@@ -21,31 +30,26 @@ import {
   type Span,
   shortName,
   toBytes,
+  toRaw,
 } from './raw.ts'
 import { countKeys } from './read.ts'
-import { exportKeys, type ImportChange, importKeys, planImport } from './transfer.ts'
+import { exportKeys } from './transfer.ts'
 
 export interface FolderHeaderProps {
   readonly session: Session
   readonly raw: Raw
 }
 
-interface ImportPreview {
-  readonly differences: readonly ImportChange[]
-  /** The number of keys that already have the imported value. */
-  readonly same: number
-}
-
 export function FolderHeader({ session, raw }: FolderHeaderProps) {
   const [total, setTotal] = useState(0)
   const [error, setError] = useState<string | null>(null)
   const [status, setStatus] = useState<string | null>(null)
-  const [dialog, setDialog] = useState<ImportPreview | 'delete' | null>(null)
+  const [dialog, setDialog] = useState<ImportPlan | 'delete' | null>(null)
   const attempt = async (work: () => Promise<void>) => {
     setError(null)
     await work().catch((thrown) => {
       setStatus(null)
-      setError(describeError(thrown))
+      setError((thrown instanceof ImportError ? 'Cannot import: ' : '') + describeError(thrown))
     })
   }
   const confirmDelete = () =>
@@ -60,17 +64,16 @@ export function FolderHeader({ session, raw }: FolderHeaderProps) {
         setStatus(`${formatKeyCount(read)} read…`),
       )
       downloadFile(file, `${clusterName}-${fileTimestamp()}.json`)
-      const rest = skipped === 0 ? '' : ` Skipped ${formatKeyCount(skipped)} with a lease.`
-      setStatus(`${formatKeyCount(count)} exported.${rest}`)
+      setStatus(`${formatKeyCount(count)} exported.${describeSkipped(skipped)}`)
     })
   const compare = (file: File | undefined) =>
     attempt(async () => {
       if (file === undefined) return
       setStatus('Comparing…')
-      const items = parseItems(await file.text())
-      const differences = await planImport(session, raw, items)
+      const items = parseItems(decodeFile(file.name, new Uint8Array(await file.arrayBuffer())))
+      const plan = await planImport(session.client, toBytes(raw), items)
       setStatus(null)
-      setDialog({ differences, same: items.length - differences.length })
+      setDialog(plan)
     })
   const to = prefixEnd(raw)
   const covers = (span: Span) =>
@@ -139,7 +142,7 @@ export function FolderHeader({ session, raw }: FolderHeaderProps) {
   )
 }
 
-interface ImportProps extends ImportPreview {
+interface ImportProps extends ImportPlan {
   readonly session: Session
   readonly onDone: (status: string) => void
   readonly onClose: () => void
@@ -148,43 +151,55 @@ interface ImportProps extends ImportPreview {
 /** The maximum number of keys listed in the import preview. */
 const MAX_LISTED = 8
 
-function ImportDialog({ session, differences, same, onDone, onClose }: ImportProps) {
+function ImportDialog({ session, changes, unchanged, skipped, onDone, onClose }: ImportProps) {
   const [progress, setProgress] = useState<string | null>(null)
   const [controller] = useState(() => new AbortController())
   useEffect(() => () => controller.abort(), [])
-  const created = differences.filter(({ entry }) => entry === null).length
+  const created = changes.filter(({ revision }) => revision === 0n).length
+  const write = async () => {
+    let done = 0
+    const isComplete = await applyImport(session.client, changes, {
+      batches: true,
+      signal: controller.signal,
+      onWritten({ length }) {
+        done += length
+        setProgress(`${formatKeyCount(done)} written…`)
+      },
+    })
+    if (!isComplete)
+      throw new Error(
+        `Some keys changed after the preview, so the import stopped. Keys written: ${done}. Select the file again to import the rest.`,
+      )
+    const title = done < changes.length ? 'Import stopped' : 'Import finished'
+    if (done > 0) trackChange(session, session.client.revision, title)
+    onDone(`${formatKeyCount(done)} imported.${describeSkipped(skipped.length)}`)
+  }
   return (
     <ConfirmDialog
-      title={`Import ${formatKeyCount(differences.length)}?`}
+      title={`Import ${formatKeyCount(changes.length)}?`}
       action="Import"
-      isReady={differences.length > 0}
-      onConfirm={async () => {
-        const done = await importKeys(session, differences, controller.signal, (put) =>
-          setProgress(`${formatKeyCount(put)} written…`),
-        )
-        const title = done < differences.length ? 'Import stopped' : 'Import finished'
-        if (done > 0) trackChange(session, session.client.revision, title)
-        onDone(`${formatKeyCount(done)} imported.`)
-      }}
+      isReady={changes.length > 0}
+      onConfirm={write}
       onClose={onClose}
     >
       <p role="status">
         {progress ??
-          `${created} new, ${differences.length - created} changed, ${same} unchanged. Keys that are not in the file are kept.`}
+          `${created} new, ${changes.length - created} changed, ${unchanged} unchanged. Keys that are not in the file are kept.`}
       </p>
       <div class="import-preview">
-        {differences.slice(0, MAX_LISTED).map(({ key, entry }) => (
+        {changes.slice(0, MAX_LISTED).map(({ key, revision }) => (
           <Fragment key={key}>
             <span>
-              <Badge tone={entry ? 'warning' : 'good'}>{entry ? 'Changed' : 'New'}</Badge>
+              <Badge tone={revision ? 'warning' : 'good'}>{revision ? 'Changed' : 'New'}</Badge>
             </span>
-            <span class="mono break">{shortName(key)}</span>
+            <span class="mono break">{shortName(toRaw(key))}</span>
           </Fragment>
         ))}
       </div>
-      {differences.length > MAX_LISTED && (
-        <p class="hint">and {(differences.length - MAX_LISTED).toLocaleString('en')} more</p>
+      {changes.length > MAX_LISTED && (
+        <p class="hint">and {(changes.length - MAX_LISTED).toLocaleString('en')} more</p>
       )}
+      <Skipped keys={skipped.map(toRaw)} />
     </ConfirmDialog>
   )
 }

@@ -20,7 +20,7 @@ import { FormatChoice } from './format-choice.tsx'
 import { Heading } from './heading.tsx'
 import { keyHref } from './location.ts'
 import { Message } from './message.tsx'
-import { formatBytes, formatKey, type Raw, toBytes, toRaw } from './raw.ts'
+import { formatBytes, type Raw, shortName, toBytes, toRaw } from './raw.ts'
 import { mayWrite, QUORUM_WAIT_MS } from './read.ts'
 import { availableFormats, FORMATS, type Format, format, isEditable } from './value.ts'
 
@@ -247,7 +247,7 @@ function DeleteKey({ session, entry, onClose }: DeleteKeyProps) {
       onConfirm={remove}
       onClose={onClose}
     >
-      <p class="mono break">{formatKey(toRaw(keyBytes))}</p>
+      <p class="mono break">{shortName(toRaw(keyBytes))}</p>
       <p>
         Watchers are notified immediately. Until the next compaction, you can still read the value
         at revision {String(revision)}.

@@ -3,7 +3,7 @@ import { useEffect, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
 import { Preformatted } from '../parts/preformatted.tsx'
 import type { Descriptors } from './descriptors.ts'
-import { formatKey, type Raw, toBytes, toRaw } from './raw.ts'
+import { type Raw, shortName, toBytes, toRaw } from './raw.ts'
 
 /** The sessionStorage key for the last descriptor set. */
 const STORAGE_KEY = 'quorate descriptors'
@@ -107,7 +107,7 @@ function Decoded({ descriptors, type, raw, value }: DecodedProps) {
     const reason = thrown instanceof Error ? thrown.message : String(thrown)
     return (
       <Failure>
-        {formatKey(raw)} is not a valid {type}: {reason}
+        {shortName(raw)} is not a valid {type}: {reason}
       </Failure>
     )
   }

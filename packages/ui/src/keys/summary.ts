@@ -1,5 +1,6 @@
 /** What the key table keeps of a value. */
 import type { Entry } from '@quorate/client'
+import { isJsonContainer } from '@quorate/client/internal'
 import { decodeText, hex, previewValue } from './raw.ts'
 
 export type ValueType = 'Boolean' | 'Number' | 'JSON' | 'Text' | 'Binary'
@@ -32,11 +33,5 @@ export function summarize({ value, lease }: Pick<Entry, 'value' | 'lease'>): Sum
 function typeOf(text: string): ValueType {
   if (text === 'true' || text === 'false') return 'Boolean'
   if (/^-?\d+(?:\.\d+)?$/.test(text)) return 'Number'
-  if (!/^\s*[[{]/.test(text)) return 'Text'
-  try {
-    JSON.parse(text)
-    return 'JSON'
-  } catch {
-    return 'Text'
-  }
+  return isJsonContainer(text) ? 'JSON' : 'Text'
 }

@@ -1,4 +1,5 @@
 /** Formats values for display and parses edited values. */
+import { indentJson, isJson, minifyJson } from '@quorate/client/internal'
 import { parseDocument, stringify } from 'yaml'
 import { decodeText, hex } from './raw.ts'
 
@@ -11,23 +12,19 @@ const MAX_HEX_BYTES = 16_384
 /** Matches numbers that JavaScript might round. */
 const LONG_NUMBER = /\d{16}/
 
-function isCompact(value: Uint8Array): boolean {
-  const text = decodeText(value) ?? ''
-  return prettyJson(text) !== null && text === JSON.stringify(JSON.parse(text))
-}
-
-function prettyJson(text: string): string | null {
-  try {
-    const parsed: unknown = JSON.parse(text)
-    // Reformatting any other text could lose its layout, digits or duplicate names.
-    return JSON.stringify(parsed) === text ? JSON.stringify(parsed, null, 2) : text
-  } catch {
-    return null
-  }
+/** Reports whether the text is JSON without whitespace. Other JSON keeps its layout. */
+function isCompact(text: string): boolean {
+  return isJson(text) && minifyJson(text) === text
 }
 
 /** Longer text is never treated as YAML, because parsing it would freeze the page. */
 export const MAX_YAML_CHARS = 100_000
+
+/**
+ * Matches a line of a YAML list or map. A stored value is not parsed until it is edited, because
+ * the parser takes quadratic time for some aliases and errors.
+ */
+const YAML_LINE = /^(?:-|[\w"'][^\n\r\u2028\u2029:]*:)(?:\s|$)/m
 
 /**
  * Converts JSON to YAML, and returns YAML unchanged. Returns null if the value is not a map or a
@@ -35,31 +32,19 @@ export const MAX_YAML_CHARS = 100_000
  */
 function toYaml(text: string): string | null {
   if (text.length > MAX_YAML_CHARS) return null
-  try {
-    // Skip the check for duplicate keys, which takes quadratic time. It runs when the value is
-    // saved.
-    if (prettyJson(text) === null)
-      return isStructure(parseYaml(text, { uniqueKeys: false })) ? text : null
-    const structure: unknown = JSON.parse(text)
-    return isStructure(structure) && !LONG_NUMBER.test(text)
-      ? stringify(structure, { compat: 'yaml-1.1' })
-      : null
-  } catch {
-    return null
-  }
+  if (!isJson(text)) return YAML_LINE.test(text) ? text : null
+  return indentJson(text) !== null && !LONG_NUMBER.test(text)
+    ? stringify(JSON.parse(text), { compat: 'yaml-1.1' })
+    : null
 }
 
 /** Parses YAML. Throws if the text is empty or invalid, or has an unknown tag. */
-function parseYaml(text: string, options: { readonly uniqueKeys: boolean }): unknown {
-  const document = parseDocument(text, options)
+function parseYaml(text: string): unknown {
+  const document = parseDocument(text)
   const [problem] = [...document.errors, ...document.warnings]
   if (problem !== undefined) throw problem
   if (document.contents === null) throw new Error('the text is empty')
   return document.toJS()
-}
-
-function isStructure(value: unknown): boolean {
-  return typeof value === 'object' && value !== null
 }
 
 /** Returns the formats in which a value can be shown, best first. */
@@ -67,14 +52,15 @@ export function availableFormats(value: Uint8Array): readonly Format[] {
   const text = decodeText(value)
   if (text === null) return ['hex']
   const yaml = toYaml(text) === null ? [] : (['yaml'] as const)
-  if (prettyJson(text) === null) return ['text', ...yaml, 'hex']
+  if (!isJson(text)) return ['text', ...yaml, 'hex']
   return /^\s*[[{]/.test(text) ? ['json', ...yaml, 'text', 'hex'] : ['text', 'json', 'hex']
 }
 
 export function format(value: Uint8Array, as: Format): string {
   const text = as === 'hex' ? null : decodeText(value)
   if (text === null) return toHex(value)
-  return (as === 'json' ? prettyJson(text) : as === 'yaml' ? toYaml(text) : null) ?? text
+  if (as === 'json' && isCompact(text)) return indentJson(text) ?? text
+  return (as === 'yaml' ? toYaml(text) : null) ?? text
 }
 
 function toHex(value: Uint8Array): string {
@@ -92,9 +78,7 @@ function toHex(value: Uint8Array): string {
 export function isEditable(value: Uint8Array, as: Format): boolean {
   if (as === 'hex') return value.length <= MAX_HEX_BYTES
   const text = decodeText(value) ?? ''
-  return (
-    as !== 'yaml' || prettyJson(text) === null || stringifyLike(JSON.parse(text), text) === text
-  )
+  return as !== 'yaml' || !isJson(text) || stringifyLike(JSON.parse(text), text) === text
 }
 
 /** Returns JSON with the indentation and the trailing whitespace of `model`. */
@@ -120,8 +104,7 @@ export function parse(edited: string, as: Format, before: Uint8Array): Uint8Arra
     try {
       JSON.parse(edited)
       // Remove only the whitespace outside strings, so that numbers stay as they were typed.
-      const compact = edited.replace(/("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g, '$1')
-      if (isCompact(before)) return new TextEncoder().encode(compact)
+      if (isCompact(decodeText(before) ?? '')) return new TextEncoder().encode(minifyJson(edited))
     } catch (error) {
       throw new Error(`Invalid JSON: ${error instanceof Error ? error.message : error}`)
     }
@@ -133,12 +116,12 @@ export function parse(edited: string, as: Format, before: Uint8Array): Uint8Arra
 function fromYaml(edited: string, before: Uint8Array): Uint8Array {
   let structure: unknown
   try {
-    structure = parseYaml(edited, { uniqueKeys: true })
+    structure = parseYaml(edited)
   } catch (error) {
     throw new Error(`Invalid YAML: ${error instanceof Error ? error.message : error}`)
   }
   const old = decodeText(before) ?? ''
-  if (prettyJson(old) === null) return new TextEncoder().encode(edited)
+  if (!isJson(old)) return new TextEncoder().encode(edited)
   if (LONG_NUMBER.test(edited))
     throw new Error(
       'A number is too long and would be rounded. Edit the value as JSON or text instead.',

@@ -70,16 +70,18 @@ test('a rollback undoes only what its preview showed, and then settles', async (
   expect((await q.getAll({ prefix: 'undo/' })).map((entry) => entry.text())).toEqual(['old'])
 })
 
-test('a rollback preview shows that a key will lose its lease', async () => {
+test('a rollback skips a leased key, and reports it in the preview and the result', async () => {
   const { ID: lease } = await q.call(rpc.LeaseGrant, { TTL: 3600n })
-  await q.put('leased/a', 'same')
-  const { revision } = await q.put('leased/a', 'same', { lease })
+  const { revision } = await q
+    .txn()
+    .then(op.put('leased/a', 'new'), op.put('leased/lock', 'held', { lease }))
+    .commit()
   const page = await openPage(`${url}/ui#/changes/leased/`)
   await undo(page, revision)
-  await page.getByRole('dialog').getByText('lease removed').waitFor()
+  await page.getByRole('dialog').getByText('This skips 1 key with a lease: leased/lock').waitFor()
   await button(page, 'Undo').click()
-  await page.getByRole('article').getByText('lease removed').waitFor()
-  expect((await q.get('leased/a'))?.lease).toBe(0n)
+  await waitForToast(page, 'Skipped 1 key with a lease.')
+  expect((await q.getAll({ prefix: 'leased/' })).map(({ key }) => key)).toEqual(['leased/lock'])
 })
 
 test('undoes a revision in its folder only, and warns about later changes', async () => {

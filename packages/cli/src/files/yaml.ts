@@ -1,0 +1,121 @@
+/** The YAML format. */
+import {
+  addName,
+  decodeItem,
+  encodeKey,
+  encodeValue,
+  ImportError,
+  type Item,
+} from '@quorate/client/internal'
+import {
+  isAlias,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  parseDocument,
+  type Scalar,
+  stringify,
+} from 'yaml'
+
+/** Never wrap long lines, and quote strings that YAML 1.1 would read as other types (`off`). */
+const STYLE = { lineWidth: 0, compat: 'yaml-1.1' } as const
+/** The tags that have an equivalent in JSON or in bytes. */
+const TAGS = /^(?:!|tag:yaml.org,2002:(?:str|int|float|bool|null|timestamp|binary|merge|map|seq))$/
+/** How much larger than the file its content may become through aliases, in characters. */
+const MAX_ALIAS_CHARS = 5_000_000
+/** What a node counts for in that limit, in addition to its text. */
+const NODE_CHARS = 10
+/** What an alias counts for at least, because the library searches all aliases for each one. */
+const ALIAS_CHARS = 500
+
+export async function* write(items: AsyncIterable<Item>): AsyncGenerator<string> {
+  let isEmpty = true
+  for await (const { key, value } of items) {
+    isEmpty = false
+    yield stringify({ [encodeKey(key)]: encodeValue(value) }, STYLE)
+  }
+  if (isEmpty) yield '{}\n'
+}
+
+export function read(text: string): readonly Item[] {
+  try {
+    // Pretty errors and the check for duplicate keys take quadratic time. `prepare` has its own.
+    const document = parseDocument(text, { merge: true, uniqueKeys: false, prettyErrors: false })
+    const [problem] = [...document.errors, ...document.warnings]
+    if (problem?.code === 'MULTIPLE_DOCS')
+      throw new ImportError('the file has several YAML documents. Import them one at a time.')
+    if (problem !== undefined) {
+      const line = text.slice(0, problem.pos[0]).split('\n').length
+      throw new ImportError(`invalid YAML in line ${line}: ${problem.message}`)
+    }
+    if (!isMap(document.contents))
+      throw new ImportError('the file must contain a YAML mapping, such as flags/dark: on')
+    prepare(document.contents, { sizes: new Map(), chars: 0 })
+    // The library's limit counts aliases instead of their size, so it rejects ordinary files.
+    return Object.entries(document.toJS({ maxAliasCount: -1 })).map(([name, value]) =>
+      decodeItem(name, value instanceof Literal ? value.text : (value ?? '')),
+    )
+  } catch (error) {
+    if (error instanceof ImportError) throw error
+    throw new ImportError(`invalid YAML: ${(error as Error).message}`)
+  }
+}
+
+/**
+ * A scalar that is not a string. As a key's whole value, it is stored as written, so `1.10` stays
+ * `1.10`. Inside an object or an array, it becomes JSON.
+ */
+class Literal {
+  readonly text: string | Uint8Array
+  readonly #value: unknown
+
+  constructor({ value, source = '' }: Scalar) {
+    this.text = value instanceof Uint8Array ? value : source
+    this.#value = value instanceof Date ? source : value
+  }
+
+  toJSON(): unknown {
+    if (typeof this.text === 'string') return this.#value
+    throw new ImportError('!!binary is allowed only as the whole value of a key')
+  }
+}
+
+interface Aliases {
+  /** The expanded size of each anchor. */
+  readonly sizes: Map<string, number>
+  /** The expanded size of all aliases so far. */
+  chars: number
+}
+
+/** Checks a node and wraps its literals. Returns its size with all aliases expanded. */
+function prepare(node: unknown, aliases: Aliases, isKey = false): number {
+  if (isKey && !isScalar(node)) throw new ImportError('a YAML key must be a string')
+  if (isAlias(node)) {
+    const size = Math.max(aliases.sizes.get(node.source) ?? 0, ALIAS_CHARS)
+    aliases.chars += size
+    if (aliases.chars <= MAX_ALIAS_CHARS) return size
+    throw new ImportError(`the alias *${node.source} is circular, or makes the content too large`)
+  }
+  if (!isNode(node)) return 0
+  if (node.tag && !TAGS.test(node.tag)) throw new ImportError(`unsupported YAML tag: ${node.tag}`)
+  if (node.anchor) aliases.sizes.set(node.anchor, Number.POSITIVE_INFINITY)
+  let size = NODE_CHARS
+  if (isScalar(node)) {
+    size += node.source?.length ?? 0
+    // The value of a merge key is a symbol.
+    if (typeof node.value !== 'string' && typeof node.value !== 'symbol')
+      node.value = isKey ? node.source : new Literal(node)
+  } else if (isSeq(node)) for (const item of node.items) size += prepare(item, aliases)
+  else if (isMap(node)) {
+    const names = new Set<string>()
+    for (const { key, value } of node.items) {
+      size += prepare(key, aliases, true) + prepare(value, aliases)
+      if (isScalar(key) && typeof key.value === 'string') addName(names, key.value)
+    }
+  }
+  // An anchor of the same name inside the node replaces this one.
+  if (node.anchor && aliases.sizes.get(node.anchor) === Number.POSITIVE_INFINITY)
+    aliases.sizes.set(node.anchor, size)
+  return size
+}

@@ -1,0 +1,4 @@
+/** Code that the CLI and the dashboard share. It is not a public API, and can change. */
+export * from './format.ts'
+export * from './import.ts'
+export * from './items.ts'
