@@ -320,6 +320,13 @@ test('stops an import when the user cancels it', async () => {
   expect(await q.getAll({ prefix: 'halved/n' })).toHaveLength(imported)
 })
 
+test('cuts off a huge value, and lays out its long line in separate boxes', async () => {
+  await q.put('huge', 'a\u05d0'.repeat(101_000))
+  const page = await open('key/huge')
+  await page.getByText('… (2,000 more characters)').waitFor()
+  expect(await page.locator('pre.value > span').count()).toBe(200)
+})
+
 test('marks invalid JSON, and saves a message without changing line endings', async () => {
   await q.put('crlf', 'a\r\nb')
   await q.put('json', '{"a":1}')
