@@ -3,6 +3,7 @@ import type { Client } from '@quorate/client'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { withExplain } from '../src/explain.ts'
 import { diffValues } from '../src/output/diff.ts'
+import { renderTable } from '../src/output/table.ts'
 import { type Paint, printable } from '../src/output/terminal.ts'
 import { formatValue } from '../src/output/values.ts'
 import { readTree } from '../src/tree.ts'
@@ -148,4 +149,9 @@ test('--explain reports which member responded and where the time went', async (
     withExplain(() => Promise.reject(new Error('no')))('http://b:2/v3/kv/put', {}),
   ).rejects.toThrow('no')
   expect(output).toMatch(/no response from b:2\n$/)
+})
+
+test('a huge cell does not widen the other rows of a table', () => {
+  const rows = [['x'.repeat(100_000)], ...Array.from({ length: 50 }, () => ['a'])]
+  expect(renderTable(['value'], rows).length).toBeLessThan(200_000)
 })
