@@ -17,6 +17,7 @@ export {
   type ConfigIssue,
   type ConfigPatch,
   type ConfigResult,
+  type ConfigRollbackResult,
   type ConfigSchema,
   type ConfigSnapshot,
   type Frozen,
