@@ -3,27 +3,11 @@ import { spawn } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import { root, start, temporaryDir, waitForUrl } from '../../../../test/harness/processes.ts'
+import { afterAll, expect, test } from 'vitest'
+import { root } from '../../../../test/harness/processes.ts'
+import { PASSWORD, startDeployed } from './deployment.ts'
 
-// The default of 5 s is too short for a busy machine.
-vi.stubEnv('QUORATE_COMMAND_TIMEOUT', '60s')
-
-const PASSWORD = 'correct horse'
-const cleanUps: (() => Promise<void>)[] = []
-let dir = ''
-let url = ''
-
-beforeAll(async () => {
-  dir = temporaryDir((cleanUp) => cleanUps.push(cleanUp))
-  const env = { QUORATE_ROOT_PASSWORD: PASSWORD }
-  url = await waitForUrl(
-    start(['--port', '0', '--data-dir', join(dir, 'data')], { direct: true, env }),
-  )
-})
-afterAll(async () => {
-  for (const cleanUp of cleanUps) await cleanUp()
-})
+const { url, dir } = await startDeployed(afterAll)
 
 /** Runs a command as root and returns its stdout followed by its stderr. */
 function quorate(...args: readonly string[]): Promise<string> {
@@ -33,7 +17,7 @@ function quorate(...args: readonly string[]): Promise<string> {
 async function runCommand(...args: readonly string[]): Promise<string> {
   const child = spawn(process.execPath, [join(root, 'packages/cli/bin/quorate.js'), ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...process.env, XDG_CONFIG_HOME: dir },
+    env: { ...process.env, QUORATE_USER: '' },
   })
   return (await Promise.all([text(child.stdout), text(child.stderr)])).join('')
 }

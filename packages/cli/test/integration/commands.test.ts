@@ -5,22 +5,13 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { buffer, text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { connect, op } from '@quorate/client'
-import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import { root, start, temporaryDir, waitForUrl } from '../../../../test/harness/processes.ts'
+import { op } from '@quorate/client'
+import { afterAll, expect, test, vi } from 'vitest'
+import { root } from '../../../../test/harness/processes.ts'
 import { quorate as run } from '../run.ts'
+import { ROOT, startDeployed } from './deployment.ts'
 
-// The default of 5 s is too short for a busy machine.
-vi.stubEnv('QUORATE_COMMAND_TIMEOUT', '60s')
-
-const dir = temporaryDir((cleanUp) => afterAll(cleanUp))
-let url = ''
-
-beforeAll(async () => {
-  // One member, so that a snapshot always has the latest revision.
-  const args = ['--port', '0', '--members', '1', '--data-dir', join(dir, 'data')]
-  url = await waitForUrl(start(args, { direct: true }))
-})
+const { url, dir, q } = await startDeployed(afterAll)
 
 function spawnCli(...args: readonly string[]): ChildProcess {
   const program = join(root, 'packages/cli/bin/quorate.js')
@@ -104,7 +95,6 @@ test('a waiter acquires the lock when the holder is interrupted', async () => {
 
 test('watch finishes printing large events before it runs its command', async () => {
   const value = 'x'.repeat(100_000)
-  const q = connect({ url })
   for (let i = 0; i < 5; i++) await q.put('long', value)
   const watch = spawnCli('watch', 'long', '--rev', '1', '--', 'sh', '-c', 'echo ran; kill $PPID')
   // Leave the pipe full for a moment. A command that started too early would write to it now.
@@ -115,7 +105,6 @@ test('watch finishes printing large events before it runs its command', async ()
 })
 
 test('lease timetolive prints the exact bytes of attached keys', async () => {
-  const q = connect({ url })
   const lease = await q.lease(60)
   for (const key of [Buffer.from([0xff, 0x41]), 'b']) await q.put(key, '', { lease })
   const child = spawnCli('lease', 'timetolive', lease.id.toString(16), '--keys')
@@ -127,7 +116,14 @@ test('lease timetolive prints the exact bytes of attached keys', async () => {
 test('make-mirror copies existing keys and later changes', async () => {
   await quorate('put', 'm/1', 'one')
   // --cluster-name applies only to the source.
-  const command = ['--cluster-name', 'default', 'make-mirror', `${url}/clusters/default`]
+  const command = [
+    '--cluster-name',
+    'default',
+    'make-mirror',
+    `${url}/clusters/default`,
+    '--dest-user',
+    ROOT,
+  ]
   const mirror = spawnCli(...command, '--prefix', 'm/', '--dest-prefix', 'copy/')
   const expectCopy = async (expected: string) => {
     await vi.waitFor(async () => expect(await quorate('get', '--prefix', 'copy/')).toBe(expected), {
@@ -144,10 +140,18 @@ test('make-mirror copies existing keys and later changes', async () => {
 })
 
 test('make-mirror copies values that do not fit in one transaction', async () => {
-  const q = connect({ url })
   const value = 'x'.repeat(100_000)
   await Promise.all(Array.from({ length: 20 }, (_, i) => q.put(`large/${i}`, value)))
-  const mirror = spawnCli('make-mirror', url, '--prefix', 'large/', '--dest-prefix', 'copies/')
+  const mirror = spawnCli(
+    'make-mirror',
+    url,
+    '--dest-user',
+    ROOT,
+    '--prefix',
+    'large/',
+    '--dest-prefix',
+    'copies/',
+  )
   const exited = waitForExit(mirror)
   await vi.waitFor(async () => expect(await q.count({ prefix: 'copies/' })).toBe(20), {
     timeout: 60_000,
@@ -183,7 +187,6 @@ test.each([
 })
 
 test('get --stream returns every page at the same revision', async () => {
-  const q = connect({ url })
   const keys = Array.from({ length: 1100 }, (_, i) => `many/${String(i).padStart(4, '0')}`)
   for (let i = 0; i < keys.length; i += 100) {
     const puts = keys.slice(i, i + 100).map((key) => op.put(key, 'x'))

@@ -4,14 +4,12 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { afterAll, expect, test, vi } from 'vitest'
-import { root, temporaryDir, waitFor } from '../../../../test/harness/processes.ts'
-import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
+import { root, waitFor } from '../../../../test/harness/processes.ts'
+import { ANN, startDeployed } from './deployment.ts'
 
-// The default of 5 s is too short for a busy machine.
-vi.stubEnv('QUORATE_COMMAND_TIMEOUT', '60s')
-
-const dir = temporaryDir((cleanUp) => afterAll(cleanUp))
-const { url } = await sharedCluster()
+const { url, dir } = await startDeployed(afterAll)
+// None of these commands needs root.
+vi.stubEnv('QUORATE_USER', ANN)
 
 /** Runs a command and returns its stdout followed by its stderr. */
 async function quorate(args: readonly string[], env = {}, input = ''): Promise<string> {
@@ -42,7 +40,7 @@ test('imports, edits, diffs and exports keys', async () => {
   expect(await quorate(['import', file, 'app/', '--delete'])).toContain('1 changed keys, deleted 2')
   const history = await quorate(['history', 'app/gone'])
   expect(history).toMatch(
-    /^\d+ {2}\S+Z\n {2}app\/gone {2}deleted\n\d+ {2}\S+Z\n {2}app\/gone {2}x\n$/,
+    /^\d+ {2}\S+Z {2}ann\n {2}app\/gone {2}deleted\n\d+ {2}\S+Z {2}ann\n {2}app\/gone {2}x\n$/,
   )
   expect(await quorate(['export', 'app/', '--format', 'yaml'])).toBe('limits: "off"\n')
 })
@@ -66,10 +64,10 @@ test('history shows escaped messages, and rollback undoes the changes', async ()
   expect(await quorate([...rollback, '-m', 'undo'])).toContain(`Restored revision ${to} as`)
   const history = await quorate(['history', 'undo/', '--prefix', '--limit', '2'])
   expect(history.replace(/^\d+ {2}\S+Z/gm, 'REVISION').split('\n')).toEqual([
-    `REVISION  (rollback to ${to})  "undo"`,
+    `REVISION  ann  (rollback to ${to})  "undo"`,
     '  undo/a  1',
     '  undo/b  deleted',
-    'REVISION  "risky\\x1b[2J\\nchange"',
+    'REVISION  ann  "risky\\x1b[2J\\nchange"',
     '  undo/a  2',
     '  undo/b  3',
     'Use --limit 0 to show older revisions.',
