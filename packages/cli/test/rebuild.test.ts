@@ -10,16 +10,17 @@ const RESPONSES: Readonly<Record<string, object>> = {
     clusters: [
       { name: 'default', members, jurisdiction: 'eu' },
       { name: 'pinned', id: '255', members, jurisdiction: 'eu' },
-      ...['renewed', 'prod', 'there'].map((name) => ({ name, id: '255', members })),
+      ...['renewed', 'prod', 'tenant', 'there'].map((name) => ({ name, id: '255', members })),
     ],
   },
   '/clusters/pinned/backups': { backups: ['pinned/1-ff.db'] },
   '/clusters/renewed/backups': { backups: ['renewed/1-ff.db', 'renewed/2-aff.db'] },
-  '/clusters/prod/backups': { backups: ['prod/1-ff.db', 'prod/2-ff.admin.db'] },
+  '/clusters/prod/backups': { backups: ['prod/1-ff.db'], admin_backups: ['prod/2-ff.admin.db'] },
+  '/clusters/tenant/backups': { backups: [], admin_backups: ['tenant/1-ff.admin.db'] },
   '/clusters/there/backups': { backups: ['there/1-ff.db'] },
 }
 
-test('restores each listed cluster from its newest backup, if the cluster ID matches', async () => {
+test('restores each listed cluster from the owner’s newest backup, if the cluster ID matches', async () => {
   const restores: string[] = []
   const url = await serve((request, response) => {
     const path = decodeURIComponent(request.url ?? '')
@@ -32,11 +33,12 @@ test('restores each listed cluster from its newest backup, if the cluster ID mat
   expect(restores).toEqual([
     '/clusters/default/restore?from=default/1.db&jurisdiction=eu',
     '/clusters/pinned/restore?from=pinned/1-ff.db&members=a,b&regions=weur,auto&jurisdiction=eu',
-    '/clusters/prod/restore?from=prod/2-ff.admin.db&members=a,b&regions=weur,auto&jurisdiction=none',
+    '/clusters/prod/restore?from=prod/1-ff.db&members=a,b&regions=weur,auto&jurisdiction=none',
   ])
   expect(out).toContain('renewed: failed: its newest backup, renewed/2-aff.db, has a different')
+  expect(out).toContain("tenant: failed: it has no backup by the deployment's owner")
   expect(out).toContain('there: skipped')
-  expect([code, err]).toEqual([1, expect.stringContaining('Failed to restore renewed.')])
+  expect([code, err]).toEqual([1, expect.stringContaining('Failed to restore renewed, tenant.')])
 })
 
 const valid = { name: 'prod', id: '255', members }

@@ -60,6 +60,8 @@ const BACKUP_NAME = /\/(\d{8}T\d{6}Z)-r(\d+)-i(\d+)-([0-9a-f]+)(?:\.admin)?\.db$
 /** The suffix of a backup requested by a cluster's admin instead of the deployment's admin. */
 const CLUSTER_ADMIN_SUFFIX = '.admin.db'
 
+const isByClusterAdmin = (key: string): boolean => key.endsWith(CLUSTER_ADMIN_SUFFIX)
+
 /** Orders keys by time, then by log index. Keys that are not backups come first. */
 function byAge(a: string, b: string): number {
   const [, timeA = '', , indexA] = BACKUP_NAME.exec(a) ?? []
@@ -144,7 +146,7 @@ async function backUp(
   },
 ): Promise<BackupResult> {
   const existing = (await bucket.list(`${cluster}/`))
-    .filter((key) => BACKUP_NAME.test(key) && key.endsWith(CLUSTER_ADMIN_SUFFIX) === byClusterAdmin)
+    .filter((key) => BACKUP_NAME.test(key) && isByClusterAdmin(key) === byClusterAdmin)
     .sort(byAge)
   const newest = existing.at(-1)
   const isTruncated = newest !== undefined && !hasTrailingHash((await bucket.size(newest)) ?? 0)
@@ -219,12 +221,18 @@ export async function backupNow<E extends BackupsEnv & JwtEnv & GateEnv>(
   }
 }
 
-/** `GET /clusters/<name>/backups`: lists the keys of the backups, oldest first. */
+/**
+ * `GET /clusters/<name>/backups`: lists the keys of the backups, oldest first. A cluster admin can
+ * destroy the data and then back it up, so those backups are in a list of their own. A client that
+ * takes the newest of `backups` therefore always gets the owner's.
+ */
 export async function listBackups<E extends BackupsEnv>(
   context: RequestContext<E>,
 ): Promise<Response> {
-  const keys = (await backupBucket(context.env).list(`${context.target.cluster}/`)).sort(byAge)
-  return jsonResponse({ cluster: context.target.cluster, backups: keys })
+  const { cluster } = context.target
+  const keys = (await backupBucket(context.env).list(`${cluster}/`)).sort(byAge)
+  const backups = keys.filter((key) => !isByClusterAdmin(key))
+  return jsonResponse({ cluster, backups, admin_backups: keys.filter(isByClusterAdmin) })
 }
 
 /**

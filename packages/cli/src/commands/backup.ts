@@ -1,5 +1,7 @@
 import type { Command } from 'commander'
-import { adminRequest, clusterPath } from '../admin-api.ts'
+import { AdminError, adminRequest, clusterPath } from '../admin-api.ts'
+import { resolveCredentials } from '../connect.ts'
+import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 
@@ -8,6 +10,11 @@ interface Backup {
   readonly created: boolean
   readonly revision: string
   readonly removed: readonly string[]
+}
+
+interface BackupList {
+  readonly backups: readonly string[]
+  readonly admin_backups?: readonly string[]
 }
 
 export function register(program: Command): void {
@@ -19,11 +26,13 @@ export function register(program: Command): void {
 The backup is skipped if nothing has changed since the last one. To save a backup to a local file,
 use "quorate snapshot save".`),
     )
-    .option('--list', 'list existing backups instead, oldest first')
+    .option(
+      '--list',
+      "list existing backups instead: cluster admins', then the owner's, oldest first",
+    )
     .action(async ({ list }: { readonly list?: boolean }) => {
       if (list) return listAll(command)
-      const path = `${clusterPath(command)}/backup`
-      const response = (await adminRequest(command, path, { useToken: true })) as Backup
+      const response = (await request(command, 'POST', 'backup')) as Backup
       const { key, created, revision, removed } = response
       const removedLines = removed.map((old) => `Removed ${old}\n`).join('')
       show(command, {
@@ -37,9 +46,21 @@ use "quorate snapshot save".`),
   example(command, 'quorate backup', 'quorate --cluster-name prod backup --list')
 }
 
+/** Calls as the deployment's owner if the user has the root password, or else as a cluster admin. */
+async function request(command: Command, method: 'GET' | 'POST', name: string): Promise<unknown> {
+  const send = (useToken: boolean) =>
+    adminRequest(command, `${clusterPath(command)}/${name}`, { method, useToken })
+  if ((await resolveCredentials(globalsOf(command))).username !== 'root') return send(true)
+  return send(false).catch((error: unknown) => {
+    if (error instanceof AdminError && error.status === 401) return send(true)
+    throw error
+  })
+}
+
 async function listAll(command: Command): Promise<void> {
-  const response = await adminRequest(command, `${clusterPath(command)}/backups`, { method: 'GET' })
-  const { backups } = response as { readonly backups: readonly string[] }
+  const response = (await request(command, 'GET', 'backups')) as BackupList
+  // The last line is the backup that a script should restore.
+  const backups = [...(response.admin_backups ?? []), ...response.backups]
   show(command, {
     simple: () => backups.map((key) => `${key}\n`).join(''),
     json: () => response,

@@ -2,9 +2,9 @@
 import type { Command } from 'commander'
 import { isName } from '../../../../src/cluster/names.ts'
 import { NO_JURISDICTION } from '../../../../src/cluster/regions.ts'
-import { AdminError, adminRequestWith, globalsWithPassword } from '../admin-api.ts'
+import { AdminError, adminRequestWith } from '../admin-api.ts'
 import { CommandError } from '../errors.ts'
-import type { Globals } from '../globals.ts'
+import { type Globals, globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 
@@ -29,12 +29,12 @@ export function register(program: Command): void {
       prose(`Restore all clusters of a deployment from its backup bucket.
 
 Restores the given backup of the default cluster. Then restores every cluster that existed at that
-time from its newest backup, with its original members, regions and jurisdiction. Clusters that
-already exist are skipped, so you can run the command again after a failure.`),
+time from the owner's newest backup, with its original members, regions and jurisdiction. Clusters
+that already exist are skipped, so you can run the command again after a failure.`),
     )
     .argument('<backup>')
     .action(async (backup: string) => {
-      const globals = await globalsWithPassword(command)
+      const globals = globalsOf(command)
       const path = `/backups/clusters?${new URLSearchParams({ from: backup })}`
       const clusters = parseList(await adminRequestWith(globals, path, { method: 'GET' }), backup)
       // Name the jurisdiction, so that a deployment without that setting rejects the restore.
@@ -97,9 +97,12 @@ async function restoreNewest(
     readonly backups: readonly string[]
   }
   const from = backups.findLast((key) => key.endsWith('.db'))
-  if (from === undefined) return { cluster: name, result: 'failed', detail: 'it has no backup' }
+  if (from === undefined) {
+    const detail = `it has no backup by the deployment's owner. To use a cluster admin's, run "quorate restore"`
+    return { cluster: name, result: 'failed', detail }
+  }
   // The backup may belong to another cluster that had the same name.
-  if (!from.replace('.admin.db', '.db').endsWith(`-${BigInt(id).toString(16)}.db`)) {
+  if (!from.endsWith(`-${BigInt(id).toString(16)}.db`)) {
     const detail = `its newest backup, ${from}, has a different cluster ID. Choose a backup and run "quorate restore"`
     return { cluster: name, result: 'failed', detail }
   }

@@ -62,6 +62,7 @@ export function Backups({ session }: { readonly session: Session }) {
             columns={[
               { title: 'Created', cell: ({ createdAt }) => createdAt.toLocaleString() },
               { title: 'Revision', className: 'number', cell: ({ revision }) => revision },
+              { title: 'Requested by', cell: ({ requestedBy }) => requestedBy },
               { title: 'Object key', className: 'mono cut', cell: ({ key }) => key },
             ]}
             tasks={(backup) => [

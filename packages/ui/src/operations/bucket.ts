@@ -6,25 +6,30 @@ export interface Backup {
   readonly key: string
   readonly createdAt: Date
   readonly revision: string
+  readonly requestedBy: 'Owner' | 'Cluster admin'
 }
 
 /** Matches a backup key such as `default/20260101T030000Z-r5-i6-ac7d.db`. */
 const KEY = /\/(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z-r(\d+)-/
 
-function parseBackupKey(key: string): readonly Backup[] {
+function parseBackupKey(key: string, requestedBy: Backup['requestedBy']): readonly Backup[] {
   const [, year, month, day, hour, minute, second, revision = ''] = KEY.exec(key) ?? []
   // Ignore objects that are not backups.
   if (year === undefined) return []
   const createdAt = new Date(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`)
-  return [{ key, createdAt, revision }]
+  return [{ key, createdAt, revision, requestedBy }]
 }
 
 /** Returns the backups, newest first, or null if the deployment has no bucket. */
 export async function listBackups({ request }: Session): Promise<readonly Backup[] | null> {
   try {
     const response = await request('/backups')
-    const { backups } = (await response.json()) as { readonly backups: readonly string[] }
-    return backups.flatMap(parseBackupKey).reverse()
+    const list = (await response.json()) as Record<'backups' | 'admin_backups', readonly string[]>
+    const all = [
+      ...list.admin_backups.flatMap((key) => parseBackupKey(key, 'Cluster admin')),
+      ...list.backups.flatMap((key) => parseBackupKey(key, 'Owner')),
+    ]
+    return all.sort((a, b) => a.createdAt.getTime() - b.createdAt.getTime()).reverse()
   } catch (error) {
     if (hasReason(error, 'noBackupBucket')) return null
     throw error
