@@ -56,15 +56,6 @@ export function adminRequest(
   return adminRequestWith(globalsOf(command), path, call)
 }
 
-/** Returns the global options for a series of requests. Prompts for the password at most once. */
-export async function globalsWithPassword(command: Command): Promise<Globals> {
-  const globals = globalsOf(command)
-  const { username, password } = await resolveCredentials(globals)
-  return username === undefined || password === undefined
-    ? globals
-    : { ...globals, user: username, password }
-}
-
 /** Like `adminRequest`, but with explicit global options. */
 export async function adminRequestWith(
   globals: Globals,

@@ -6,6 +6,8 @@ import { CommandError, EXIT, fileError } from './errors.ts'
 import { fetchWith, type TLS } from './fetch.ts'
 import { type Globals, globalsOf } from './globals.ts'
 
+const MEMBER_IN_LOGIN = /\/members\/[^/]+(?=\/v3\/auth\/authenticate$)/
+
 /** Returns a client for a command. The client does not need to be closed. */
 export async function connect(
   command: Command,
@@ -22,7 +24,9 @@ export async function clientTo(
   overrides: Partial<ConnectOptions> = {},
 ): Promise<Client> {
   checkSavedLogin(urls, globals)
-  const fetch = fetchWith(tlsOptions(globals))
+  const send = fetchWith(tlsOptions(globals))
+  // A learner rejects logins, but accepts a token from any member of its cluster.
+  const fetch: typeof send = (url, init) => send(url.replace(MEMBER_IN_LOGIN, ''), init)
   return connectTo({
     urls,
     cluster: globals.clusterName,
@@ -84,11 +88,16 @@ interface Credentials {
   readonly token?: string
 }
 
-export async function resolveCredentials({
-  user,
-  password,
-  authJwtToken,
-}: Globals): Promise<Credentials> {
+const resolved = new WeakMap<Globals, Promise<Credentials>>()
+
+/** Returns the credentials. Prompts for the password at most once for each `globals` object. */
+export function resolveCredentials(globals: Globals): Promise<Credentials> {
+  const credentials = resolved.get(globals) ?? readCredentials(globals)
+  resolved.set(globals, credentials)
+  return credentials
+}
+
+async function readCredentials({ user, password, authJwtToken }: Globals): Promise<Credentials> {
   if (authJwtToken !== undefined) return { token: authJwtToken }
   if (user === undefined) return {}
   const [, name = user, inlinePassword] =

@@ -1,34 +1,45 @@
 /** Helpers for commands that call each endpoint separately. */
 import type { Client } from '@quorate/client'
-import { MemberList } from '@quorate/client/rpc'
+import { type Member, MemberList } from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { clientTo, connect, endpointUrls } from './connect.ts'
 import { orExit } from './errors.ts'
-import { globalsOf } from './globals.ts'
+import { type Globals, globalsOf } from './globals.ts'
 
 export interface Endpoint {
-  /** The endpoint as the user wrote it. */
+  /** The endpoint as the user wrote it, or the member's URL. */
   readonly name: string
   readonly client: Client
+  /** Set if the endpoint comes from the member list. */
+  readonly member?: Member
 }
 
-/**
- * Returns a client for each of `--endpoints`, or for each member's client URL if `cluster` is true.
- */
+/** Returns a client for each of `--endpoints`, or for each started member if `cluster` is true. */
 export async function eachEndpoint(command: Command, cluster = false): Promise<Endpoint[]> {
   const globals = globalsOf(command)
-  const names = cluster ? await clientURLs(command) : globals.endpoints
-  return Promise.all(
-    names.map(async (name) => {
-      const endpointGlobals = { ...globals, endpoints: [name] }
-      return { name, client: await clientTo(endpointUrls(endpointGlobals), endpointGlobals) }
-    }),
-  )
-}
-
-async function clientURLs(command: Command): Promise<string[]> {
+  const at = async (name: string): Promise<Endpoint> => {
+    const urls = endpointUrls({ ...globals, endpoints: [name] })
+    return { name, client: await clientTo(urls, globals) }
+  }
+  if (!cluster) return Promise.all(globals.endpoints.map(at))
   const call = (await connect(command)).call(MemberList, {})
   const prefix = 'failed to fetch endpoints from etcd cluster member list: '
   const { members } = await orExit(1, call, prefix)
-  return members.flatMap(({ clientURLs }) => clientURLs)
+  const endpoints = members.flatMap((member) => {
+    // On Cloudflare, no member has a client URL.
+    const isRouted = member.clientURLs.length === 0 && member.name !== ''
+    const own = isRouted ? [memberEndpoint(globals, member.name)] : member.clientURLs.map(at)
+    return own.map(async (endpoint) => ({ ...(await endpoint), member }))
+  })
+  return Promise.all(endpoints)
+}
+
+/** Returns the endpoint at which a Quorate edge routes every call to one member. */
+export async function memberEndpoint(globals: Globals, member: string): Promise<Endpoint> {
+  const [url = ''] = endpointUrls(globals)
+  const { clusterName } = globals
+  const root = url.replace(/(\/members\/[^/]+)?\/*$/, '')
+  const cluster = clusterName === undefined ? '' : `/clusters/${clusterName}`
+  const name = `${root}${cluster}/members/${encodeURIComponent(member)}`
+  return { name, client: await clientTo([name], globals, { cluster: undefined }) }
 }

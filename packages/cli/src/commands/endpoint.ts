@@ -1,6 +1,7 @@
 import type { QuorateError } from '@quorate/client'
 import { Alarm, HashKV, HashKVResponse, Range, Status, StatusResponse } from '@quorate/client/rpc'
 import type { Command } from 'commander'
+import { replicaRegion } from '../../../../src/cluster/replicas.ts'
 import { type Endpoint, eachEndpoint } from '../endpoints.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
@@ -87,17 +88,18 @@ function healthLine({ endpoint, took, error }: Health): string {
 
 /**
  * Checks an endpoint with a linearizable read. A permission error counts as healthy, because it
- * still proves that the endpoint has a quorum.
+ * still proves that the endpoint has a quorum. A read replica serves only serializable reads.
  */
-async function checkHealth({ name, client }: Endpoint): Promise<Health> {
+async function checkHealth({ name, client, member }: Endpoint): Promise<Health> {
+  const isReplica = member !== undefined && replicaRegion(member) !== null
   const startedAt = performance.now()
-  const read = client.call(Range, { key: Buffer.from('health') }).then(
+  const read = client.call(Range, { key: Buffer.from('health'), serializable: isReplica }).then(
     () => undefined,
     ({ code, message }: QuorateError) => (code === 'PERMISSION_DENIED' ? undefined : message),
   )
   const readError = await read
   const took = formatDuration(performance.now() - startedAt)
-  const error = readError ?? (await checkAlarms(client))
+  const error = readError ?? (isReplica ? undefined : await checkAlarms(client))
   return { endpoint: name, health: error === undefined, took, error }
 }
 

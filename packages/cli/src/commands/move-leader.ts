@@ -28,9 +28,13 @@ export function register(program: Command): void {
  * leadership.
  */
 async function findLeader(command: Command, cluster = false) {
-  for (const { client } of await eachEndpoint(command, cluster)) {
+  const statuses = (await eachEndpoint(command, cluster)).map(async ({ client }) => {
     const { header, leader } = await client.call(Status, {})
-    if (header?.member_id === leader) return { client, id: leader.toString(16) }
-  }
+    return header?.member_id === leader ? { client, id: leader.toString(16) } : undefined
+  })
+  // A member that is down matters only if no other one is the leader.
+  for (const result of await Promise.allSettled(statuses))
+    if (result.status === 'fulfilled' && result.value !== undefined) return result.value
+  await Promise.all(statuses)
   return undefined
 }

@@ -1,8 +1,8 @@
 /** Shows and finalizes upgrades. See docs/guides/upgrading.md. */
 import type { Command } from 'commander'
-import { AdminError, adminRequestWith, globalsWithPassword } from '../admin-api.ts'
+import { AdminError, adminRequestWith } from '../admin-api.ts'
 import { CommandError } from '../errors.ts'
-import type { Globals } from '../globals.ts'
+import { type Globals, globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show, write } from '../output/show.ts'
 import { confirm } from '../prompt.ts'
@@ -58,7 +58,7 @@ function status(upgrade: Command): void {
 Covers all clusters of the deployment, unless you name one with --cluster-name.`),
     )
     .option('--json', JSON_HELP)
-    .action(async () => print(command, await readUpgrades(await globalsWithPassword(command))))
+    .action(async () => print(command, await readUpgrades(globalsOf(command))))
   example(command, 'quorate upgrade status', 'quorate --cluster-name prod upgrade status --json')
 }
 
@@ -75,7 +75,7 @@ reachable and runs the new release. Prompts for confirmation.`),
     .option('-y, --yes', 'skip the confirmation prompt')
     .option('--json', JSON_HELP)
     .action(async ({ yes = false }: { readonly yes?: boolean }) => {
-      const globals = await globalsWithPassword(command)
+      const globals = globalsOf(command)
       const upgrades = await readUpgrades(globals)
       const problems = upgrades.flatMap((u) => u.problems.map((text) => `${u.cluster}: ${text}`))
       if (problems.length > 0)

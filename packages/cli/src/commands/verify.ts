@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError } from 'commander'
-import { globalsWithPassword } from '../admin-api.ts'
-import { checkSavedLogin, endpointUrls } from '../connect.ts'
+import { checkSavedLogin, endpointUrls, resolveCredentials } from '../connect.ts'
 import { EXIT } from '../errors.ts'
+import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { paintFor, warn } from '../output/terminal.ts'
@@ -22,9 +22,9 @@ export function register(program: Command): void {
     .description(
       prose(`Test a deployment with a temporary cluster.
 
-Creates a cluster with the same regions and jurisdiction as the default cluster, tests it for about
-a minute, and deletes it. Other clusters are not affected. Requires the root password. The checks
-are: ${CHECK_NAMES.join(', ')}.
+Creates a cluster with the same voters, read replicas and jurisdiction as the default cluster, tests
+it for about a minute, and deletes it. Other clusters are not affected. Requires the root password.
+The checks are: ${CHECK_NAMES.join(', ')}.
 
 Each check is passed, failed, or unknown if it could not be measured. Exits with code 5 if a check
 fails, and with code 1 if the checks could not start or were interrupted.`),
@@ -36,10 +36,11 @@ fails, and with code 1 if the checks could not start or were interrupted.`),
       const { only = CHECK_NAMES, json = false, ...placement } = options
       if (json) program.setOptionValue('writeOut', 'json')
       if (url !== undefined) program.setOptionValue('endpoints', [url])
-      const globals = await globalsWithPassword(command)
+      const globals = globalsOf(command)
       const [endpoint = ''] = endpointUrls(globals)
       checkSavedLogin([endpoint], globals)
       const target = { ...globals, endpoints: [endpoint.replace(/\/+$/, '')] }
+      await resolveCredentials(target)
       // A closed pipe must not end the process before it has deleted the cluster. For the same
       // reason, nothing is written to stdout until then.
       process.stderr.on('error', () => {})

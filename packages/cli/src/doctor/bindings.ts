@@ -97,7 +97,7 @@ export async function userFindings(binding: Binding, deployment: Deployment): Pr
       : [warning(`${title} has no props.user, which a deployment with a password needs`, advice)]
   }
   if (needsUser === undefined) return []
-  const client = await clientTo(urls, { ...globals, clusterName: cluster })
+  const client = await clientTo(urls, globals, { cluster })
   const create = `quorate --endpoints ${urls[0]} --cluster-name ${cluster} --password <password> deploy --name ${service} --app-user ${user}`
   try {
     if (!needsUser && !(await client.call(AuthStatus, {})).enabled) return []
