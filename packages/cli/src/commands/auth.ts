@@ -11,6 +11,8 @@ import {
 } from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { connect } from '../connect.ts'
+import { CommandError } from '../errors.ts'
+import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { formatFields } from '../output/fields.ts'
 import { toGoStruct } from '../output/json.ts'
@@ -50,8 +52,25 @@ function disable(auth: Command): void {
     .action(async () => {
       const response = await (await connect(command)).call(AuthDisable, {})
       reply(command, AuthDisableResponse, response, { simple: () => 'Authentication Disabled\n' })
+      await checkIsOpen(command)
     })
   example(command, 'quorate auth disable --user root')
+}
+
+/** Throws if the cluster now rejects everyone, as it does if the deployment has a root password. */
+async function checkIsOpen(command: Command): Promise<void> {
+  const anonymous = await connect(command, {
+    username: undefined,
+    password: undefined,
+    token: undefined,
+  })
+  const error = await anonymous.call(AuthStatus, {}).catch((thrown: unknown) => thrown)
+  if (!hasReason(error, 'userEmpty')) return
+  throw new CommandError(
+    'the deployment has a root password, so this cluster now rejects every request',
+    undefined,
+    `To enable authentication again, run: quorate --user root clusters create ${globalsOf(command).clusterName ?? 'default'}`,
+  )
 }
 
 function status(auth: Command): void {
