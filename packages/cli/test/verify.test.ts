@@ -85,6 +85,14 @@ test.each([
   expect(JSON.parse(requests[1]?.body ?? '')).toEqual(placement)
 })
 
+test('the learners of the default cluster do not become voters', async () => {
+  const members = [...CLUSTER.members, { name: 'b', region: 'eeur', learner: true }]
+  const { requests } = await run('--only commit', (method) =>
+    method === 'GET' ? [200, { members }] : undefined,
+  )
+  expect(JSON.parse(requests[1]?.body ?? '')).toMatchObject({ members: ['a'], regions: ['weur'] })
+})
+
 test.each<Reply[]>([
   [[503, { message: 'timed out' }]],
   [[200, null]],

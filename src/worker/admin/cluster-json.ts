@@ -136,18 +136,16 @@ export function invalidSpec(message: string): EtcdError {
   return new EtcdError(Code.InvalidArgument, `quorate: ${message}`)
 }
 
-export function clusterToJSON({
-  name,
-  generation,
-  id,
-  ready,
-  jurisdiction,
-  initialMembers,
-}: ClusterRecord): object {
+/** `learners` names the members that do not vote, which include read replicas. */
+export function clusterToJSON(
+  { name, generation, id, ready, jurisdiction, initialMembers }: ClusterRecord,
+  learners: readonly string[] = [],
+): object {
   const byName = initialMembers.toSorted((a, b) => (a.name < b.name ? -1 : 1))
   const members = byName.map((member) => ({
     name: member.name,
     region: member.region || AUTO_REGION,
+    ...(learners.includes(member.name) && { learner: true }),
   }))
   // The default cluster's ID is chosen by its first initial member, so it is not available yet if
   // the edge has just created the cluster.

@@ -34,7 +34,9 @@ export async function backUpClusterList(
     const call = { method: Method.CLUSTER_LIST, body: new Uint8Array(0), minRevision: 0 }
     const response = await callMember(client, { ...call, timeoutMs: PROPOSAL_TIMEOUT_MS }, false)
     const clusters = decodeList(bodyOrThrow(response)).clusters.filter(({ ready }) => ready)
-    const file = new TextEncoder().encode(JSON.stringify({ clusters: clusters.map(clusterToJSON) }))
+    const file = new TextEncoder().encode(
+      JSON.stringify({ clusters: clusters.map((c) => clusterToJSON(c)) }),
+    )
     async function* chunks(): AsyncGenerator<Uint8Array> {
       yield file
     }

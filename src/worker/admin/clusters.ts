@@ -37,7 +37,10 @@ export async function clusters<E extends ClustersEnv>(
   if (admin instanceof Response) return admin
   const list = await findClusters(context, '')
   return jsonResponse({
-    clusters: [...list.clusters.map(clusterToJSON), ...list.deleted.map(deletedClusterToJSON)],
+    clusters: [
+      ...list.clusters.map((record) => clusterToJSON(record)),
+      ...list.deleted.map(deletedClusterToJSON),
+    ],
   })
 }
 
@@ -71,9 +74,9 @@ async function get<E extends ClustersEnv>(context: RequestContext<E>): Promise<R
     if (tombstone !== undefined) return jsonResponse(deletedClusterToJSON(tombstone))
     throw new EtcdError(Code.NotFound, `quorate: cluster ${name} does not exist`)
   }
-  if (!record.ready || name === DEFAULT_CLUSTER) return jsonResponse(clusterToJSON(record))
+  if (!record.ready) return jsonResponse(clusterToJSON(record))
   // Get the current membership from the cluster itself, which does not wake it. If that fails, show
-  // the initial members.
+  // the initial members. The default cluster has no record of those.
   const call = {
     method: Method.MEMBER_ADDRESSES,
     body: EMPTY,
@@ -85,6 +88,7 @@ async function get<E extends ClustersEnv>(context: RequestContext<E>): Promise<R
     call,
     false,
   ).catch((): CallResponse => ({ code: Code.Unavailable }))
+  if (name === DEFAULT_CLUSTER) throwIfError(response)
   if (response.code) return jsonResponse(clusterToJSON(record))
   const { members } = quorate.member.MemberAddresses.decode(response.body ?? EMPTY)
   const initialMembers = members.map((m) => ({
@@ -92,7 +96,8 @@ async function get<E extends ClustersEnv>(context: RequestContext<E>): Promise<R
     region: m.region ?? '',
     clientUrl: '',
   }))
-  return jsonResponse(clusterToJSON({ ...record, initialMembers }))
+  const learners = members.filter((m) => m.learner).map((m) => m.name ?? '')
+  return jsonResponse(clusterToJSON({ ...record, initialMembers }, learners))
 }
 
 async function post<E extends ClustersEnv>(

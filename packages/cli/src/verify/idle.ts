@@ -93,7 +93,7 @@ function acrossHibernation(result: Outcome, inMemory: readonly string[]): Outcom
 
 export const checkSleep: Check = async ({ cluster, shared }) => {
   const { awake, inMemory, woken } = await shared(stayIdle)
-  const { members } = cluster.placement
+  const { members } = cluster
   const problems = [
     [awake, 'still awake'],
     [inMemory, 'still in memory, which may be billed'],

@@ -62,7 +62,7 @@ async function measureCalls({ cluster, signal }: CheckContext) {
 export const checkRoundTrips: Check = async ({ cluster, signal, shared }) => {
   const { leader, leaderLocalGet, leaderGet } = await shared(measureCalls)
   const members: { name: string; ms: number }[] = []
-  for (const name of cluster.placement.members) {
+  for (const name of cluster.members) {
     const client = await cluster.client(name)
     const get = () => time(() => client.get(KEY, { consistency: 'serializable', signal }))
     members.push({ name, ms: (await sample({ get })).get.best })

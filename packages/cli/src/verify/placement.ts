@@ -11,18 +11,23 @@ export const checkPlacement: Check = async ({ cluster, signal }) => {
     await pause(LOOKUP_MS, signal)
     vitals = await cluster.vitals(signal)
   }
-  const { regions, jurisdiction } = cluster.placement
+  const { regions, replicas, jurisdiction } = cluster.placement
   const members = vitals.map(({ name, colo }, i) => {
-    return { name, region: regions[i], colo: /^[A-Z]{3}$/.test(colo) ? colo : null }
+    return {
+      name,
+      region: [...regions, ...replicas][i],
+      colo: /^[A-Z]{3}$/.test(colo) ? colo : null,
+    }
   })
   const summary = members
     .map(({ name, region, colo }) => `${name} in ${region}${colo === null ? '' : ` (${colo})`}`)
     .join(', ')
   const figures = { jurisdiction, members }
   const colos = members.flatMap(({ colo }) => colo ?? [])
+  const voters = members.slice(0, regions.length)
   const critical = colos.find((colo) => {
-    const count = colos.filter((other) => other === colo).length
-    return count > 1 && count * 2 >= members.length
+    const count = voters.filter((voter) => voter.colo === colo).length
+    return count > 1 && count * 2 >= voters.length
   })
   if (critical !== undefined)
     return outcome(summary, figures, `an outage of ${critical} would stop the cluster`)

@@ -6,13 +6,15 @@ import type { Client } from '@quorate/client'
 import { MemberList, Status } from '@quorate/client/rpc'
 import { parseVitals, type Vitals } from '../../../../src/base/vitals.ts'
 import { DEFAULT_CLUSTER, isName } from '../../../../src/cluster/names.ts'
-import { NO_JURISDICTION } from '../../../../src/cluster/regions.ts'
+import { NO_JURISDICTION, REGIONS } from '../../../../src/cluster/regions.ts'
+import { replicaName } from '../../../../src/cluster/replicas.ts'
 import { AdminError, type AdminRequestOptions, adminRequestWith } from '../admin-api.ts'
 import type { InitialMembers } from '../commands/clusters.ts'
 import { clientTo, endpointUrls } from '../connect.ts'
 import { CommandError } from '../errors.ts'
 import type { Globals } from '../globals.ts'
 import { printWarnings } from '../placement.ts'
+import { changeReplicas } from '../replicas.ts'
 
 /** The timeout of one call, including its retries. It allows for cold starts and an election. */
 export const CALL_TIMEOUT_MS = 20_000
@@ -26,8 +28,11 @@ const MAX_MEMBERS = 32
 
 export interface Placement {
   readonly jurisdiction: string
+  /** The voters. */
   readonly members: readonly string[]
   readonly regions: readonly string[]
+  /** The regions of the read replicas. */
+  readonly replicas: readonly string[]
 }
 
 export interface MemberVitals extends Vitals {
@@ -51,7 +56,7 @@ export class TemporaryClusters {
   /** Creates the cluster under test. Its placement is the default cluster's unless overridden. */
   async create(overrides: InitialMembers, signal: AbortSignal): Promise<TemporaryCluster> {
     const read = { method: 'GET', timeout: CALL_TIMEOUT_MS, signal } as const
-    const defaults = parsePlacement(
+    const { replicas, ...defaults } = parsePlacement(
       await adminRequestWith(this.#globals, `/clusters/${DEFAULT_CLUSTER}`, read),
     )
     // The default cluster's regions may not suit other members or another jurisdiction.
@@ -60,7 +65,10 @@ export class TemporaryClusters {
     const body = isOverridden ? { members, regions, jurisdiction } : defaults
     const response = await this.#create(this.name, '', body)
     printWarnings(response)
-    return new TemporaryCluster(this, this.#globals, this.name, parsePlacement(response))
+    const placement = { ...parsePlacement(response), replicas: isOverridden ? [] : replicas }
+    const cluster = new TemporaryCluster(this, this.#globals, this.name, placement)
+    if (placement.replicas.length > 0) await changeReplicas(await cluster.client(), () => replicas)
+    return cluster
   }
 
   async restore(snapshot: Uint8Array, placement: Placement): Promise<TemporaryCluster> {
@@ -72,7 +80,7 @@ export class TemporaryClusters {
     })
     const upload = { length: snapshot.length, stream: Readable.from([snapshot]) }
     await this.#create(name, `/restore?${query}`, upload)
-    return new TemporaryCluster(this, this.#globals, name, placement)
+    return new TemporaryCluster(this, this.#globals, name, { ...placement, replicas: [] })
   }
 
   /** The request cannot be canceled, because it could then take effect after the deletion. */
@@ -113,6 +121,8 @@ export class TemporaryClusters {
 export class TemporaryCluster {
   readonly name: string
   readonly placement: Placement
+  /** The names of the voters, followed by those of the read replicas. */
+  readonly members: readonly string[]
   readonly #all: TemporaryClusters
   readonly #globals: Globals
   readonly #clients = new Map<string, Promise<Client>>()
@@ -122,6 +132,7 @@ export class TemporaryCluster {
     this.#globals = globals
     this.name = name
     this.placement = placement
+    this.members = [...placement.members, ...placement.replicas.map(replicaName)]
   }
 
   /** Returns a client that calls only `member`, or the nearest member by default. */
@@ -156,14 +167,14 @@ export class TemporaryCluster {
         throw new CommandError(`member ${name} returned invalid metrics`)
       return { ...vitals, name }
     }
-    return Promise.all(this.placement.members.map(read))
+    return Promise.all(this.members.map(read))
   }
 
   async restart(member: string, signal: AbortSignal): Promise<void> {
     await this.#callMember(member, 'restart', { signal })
   }
 
-  /** Restores a snapshot into a second temporary cluster with the same placement. */
+  /** Restores a snapshot into a second temporary cluster with the same voters. */
   restoreCopy(snapshot: Uint8Array): Promise<TemporaryCluster> {
     return this.#all.restore(snapshot, this.placement)
   }
@@ -182,11 +193,16 @@ export class TemporaryCluster {
 /** Validates a cluster from the admin API. Its member names become parts of URLs. */
 function parsePlacement(response: unknown): Placement {
   const { members: list, jurisdiction = NO_JURISDICTION } = Object(response)
-  const all: unknown[] = Array.isArray(list) && list.length <= MAX_MEMBERS ? list : []
-  const members = all.map((member) => Object(member).name)
-  const regions = all.map((member) => Object(member).region)
+  const all = Array.isArray(list) && list.length <= MAX_MEMBERS ? list.map((m) => Object(m)) : []
+  const voters = all.filter(({ learner }) => !learner)
+  const members = voters.map(({ name }) => name)
+  const regions = voters.map(({ region }) => region)
+  // Any other learner is about to become a voter or to be removed.
+  const replicas = REGIONS.filter((region) =>
+    all.some(({ name, learner }) => learner && name === replicaName(region)),
+  )
   const isValid = (text: unknown) => typeof text === 'string' && isName(text)
-  if (all.length === 0 || ![...members, ...regions, jurisdiction].every(isValid))
+  if (voters.length === 0 || ![...members, ...regions, jurisdiction].every(isValid))
     throw new CommandError('the deployment returned an invalid description of a cluster')
-  return { jurisdiction, members, regions }
+  return { jurisdiction, members, regions, replicas }
 }

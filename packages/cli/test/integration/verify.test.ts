@@ -19,10 +19,9 @@ const asRoot = (...args: string[]) =>
   quorate(['--endpoints', server.url, '--user', USER, '--command-timeout', '60s', ...args])
 
 beforeAll(async () => {
-  server = await startStrict((cleanUp) => cleanUps.push(cleanUp), [], {
+  server = await startStrict((cleanUp) => cleanUps.push(cleanUp), ['--replicas', 'oc'], {
     QUORATE_ROOT_PASSWORD: PASSWORD,
   })
-  expect(await asRoot('clusters', 'create', 'default')).toMatchObject({ code: 0 })
 })
 afterAll(async () => {
   for (const cleanUp of cleanUps.reverse()) await cleanUp()
@@ -66,7 +65,10 @@ function edit(paths: RegExp, change: (response: string, path: string) => string)
 
 /** Makes the members report these data centers. */
 function inColos(...colos: string[]): Fault {
-  const lines = colos.map((colo, i) => `quorate_member_colo{member="m${i + 1}",colo="${colo}"} 1\n`)
+  const names = ['m1', 'm2', 'm3', 'replica-oc']
+  const lines = colos.map(
+    (colo, i) => `quorate_member_colo{member="${names[i]}",colo="${colo}"} 1\n`,
+  )
   return edit(/\/metrics$/, (metrics) => metrics + lines.join(''))
 }
 
@@ -77,7 +79,7 @@ test('every check passes in strict mode, and the other clusters are unchanged', 
   const { out, err, code } = await quorate(['--user', USER, 'verify', server.url, '--json'])
   const others = [...CHECK_NAMES.slice(1), 'cleanup'].map((name) => new RegExp(`^passed ${name}`))
   // A local member has no data center.
-  const placement = /^unknown placement: m1 in wnam, m2 in weur, m3 in apac/
+  const placement = /^unknown placement: m1 in wnam, m2 in weur, m3 in apac, replica-oc in oc/
   expect(linesOf(JSON.parse(out)), out).toEqual(matching(placement, ...others))
   expect([code, err]).toEqual([0, expect.stringContaining('[11/11] Checking bill')])
   await expect.poll(state, { timeout: 30_000 }).toEqual(before)
@@ -126,7 +128,7 @@ describe.concurrent('while all alarms are late', () => {
     })
     expect(lines).toEqual(
       matching(
-        /^failed sleep: 0 of 3 members .*still/,
+        /^failed sleep: [01] of 4 members .*still/,
         /^failed lease: .*ended early/,
         /^unknown watch: received 3 of 3 .*did not hibernate/,
       ),
@@ -195,15 +197,15 @@ describe.concurrent('while all alarms are late', () => {
       if (path.endsWith('/kv/put')) for (let i = 0; i < 40; i++) await text(await forward())
       return undefined
     })
-    expect(lines).toEqual(matching(/^failed bill: .*the limit is \$3\.55/))
+    expect(lines).toEqual(matching(/^failed bill: .*the limit is \$4\.73/))
   })
 
-  test('placement fails only if a majority shares a data center', async () => {
-    expect(await runChecks('placement', inColos('SJC', 'AMS', 'AMS'))).toEqual(
+  test('placement fails only if a majority of the voters shares a data center', async () => {
+    expect(await runChecks('placement', inColos('SJC', 'AMS', 'AMS', 'SYD'))).toEqual(
       matching(/^failed placement: .*an outage of AMS/),
     )
-    expect(await runChecks('placement', inColos('SJC', 'AMS', 'SIN'))).toEqual([
-      'passed placement: m1 in wnam (SJC), m2 in weur (AMS), m3 in apac (SIN)',
+    expect(await runChecks('placement', inColos('SJC', 'AMS', 'SIN', 'SIN'))).toEqual([
+      'passed placement: m1 in wnam (SJC), m2 in weur (AMS), m3 in apac (SIN), replica-oc in oc (SIN)',
     ])
   })
 })
