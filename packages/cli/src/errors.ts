@@ -2,6 +2,7 @@ import { QuorateError } from '@quorate/client'
 import { lastFailure } from './fetch.ts'
 import { warn } from './output/terminal.ts'
 import { hasReason } from './reason.ts'
+import { CORRUPT, NO_SPACE } from './runbooks.ts'
 
 /** The same exit codes as etcdctl's. */
 export const EXIT = {
@@ -86,8 +87,8 @@ function adviceFor(error: QuorateError): string | undefined {
     return 'The cluster requires authentication. Use --user NAME:PASSWORD, or save a profile with "quorate login".'
   if (error.code === 'PERMISSION_DENIED')
     return 'Check the permissions with "quorate user get NAME" and "quorate role get ROLE".'
-  if (hasReason(error, 'noSpace'))
-    return 'Run "quorate compaction", "quorate defrag" and "quorate alarm disarm".'
+  if (hasReason(error, 'noSpace')) return NO_SPACE
+  if (hasReason(error, 'corrupt')) return CORRUPT
   if (hasReason(error, 'responseTooLarge'))
     return 'Use "quorate get --stream" to read the range in pages.'
   if (hasReason(error, 'compacted'))

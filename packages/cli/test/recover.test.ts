@@ -1,48 +1,92 @@
-import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
-import { expect, onTestFinished, test, vi } from 'vitest'
-import { run } from '../src/program.ts'
+/** How `recover` and `doctor` judge the members of a cluster that cannot serve. */
+import { expect, test } from 'vitest'
+import { quorate, serve } from './run.ts'
 
-/** The last entry in each member's log, or null if the member is unreachable. */
-const LAST_ENTRIES: Readonly<Record<string, readonly [term: number, index: number] | null>> = {
-  m1: [4, 120],
-  m2: [5, 90],
-  m3: [5, 101],
-  m4: null,
-  m5: [5, 100],
+interface Log {
+  readonly term?: number
+  readonly index?: number
+  readonly isLearner?: boolean
+  readonly safeModeIndex?: number
 }
 
-test('recovers from the member whose log has every surviving acknowledged write', async () => {
-  const postedUrls: string[] = []
-  const server = createServer(({ method, url = '' }, response) => {
-    const [, name = ''] = /\/members\/(\w+)\//.exec(url) ?? []
-    if (method === 'POST') {
-      postedUrls.push(url)
-      response.end(JSON.stringify({ revision: '7', lost_members: ['m1', 'm2', 'm4', 'm5'] }))
-    } else if (name === '') {
+/** A member's log, or the reason of its error. */
+type Members = Readonly<Record<string, Log | string>>
+
+const LEARNER = { isLearner: true }
+const SAFE = { safeModeIndex: 9 }
+
+/** Runs a command against an edge that can serve only the members' metrics and a recovery. */
+async function run(members: Members, ...args: string[]) {
+  const recovered: string[] = []
+  const url = await serve(({ url: path = '' }, response) => {
+    const [, name = '', call] = /\/members\/([\w-]+)\/(\w+)/.exec(path) ?? []
+    const member = members[name] ?? 'failedPrecondition'
+    response.setHeader('quorate-version', '0')
+    if (call === 'recover') {
+      recovered.push(name)
+      response.end(JSON.stringify({ revision: '7', lost_members: [] }))
+    } else if (path === '/clusters/default/metrics') {
+      const names = Object.keys(members)
       response.end(
-        Object.keys(LAST_ENTRIES)
-          .map((member) => `quorate_member_region{member="${member}",region="wnam"} 1\n`)
-          .join(''),
+        names.map((m) => `quorate_member_region{member="${m}",region="oc"} 1\n`).join(''),
       )
+    } else if (typeof member === 'string') {
+      response.writeHead(name === '' ? 400 : 503, { 'quorate-reason': member })
+      response.end(JSON.stringify({ code: 9, message: `error ${member}` }))
     } else {
-      const [term, index] = LAST_ENTRIES[name] ?? []
-      if (term === undefined) response.destroy()
-      // m1 has the highest commit index, although its log is not the most up to date.
-      else
-        response.end(
-          `etcd_server_proposals_committed_total ${name === 'm1' ? 95 : 90}\nquorate_log_last_term ${term}\nquorate_log_last_index ${index}\n`,
-        )
+      const { term = 1, index = 10, isLearner = false, safeModeIndex = 0 } = member
+      const log = `quorate_log_last_term ${term}\nquorate_log_last_index ${index}\n`
+      response.end(
+        `${log}etcd_server_is_learner ${Number(isLearner)}\nquorate_safe_mode_index ${safeModeIndex}\n`,
+      )
     }
   })
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  onTestFinished(() => void server.close())
-  const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
-  vi.spyOn(process.stdout, 'write').mockReturnValue(true)
-  await run(['--endpoints', `127.0.0.1:${(server.address() as AddressInfo).port}`, 'recover', '-y'])
-  const text = stderr.mock.calls.join('')
-  vi.restoreAllMocks()
-  expect(text).toContain('m3        last log index 101, term 5\n')
-  expect(text).toContain('m4        unreachable\n')
-  expect(postedUrls).toEqual(['/clusters/default/members/m3/recover'])
+  return {
+    ...(await quorate(['--endpoints', url, '--command-timeout', '60s', ...args])),
+    recovered,
+  }
+}
+
+test.each<[string, string, Members]>([
+  [
+    'the log that has every surviving acknowledged write',
+    'm3',
+    {
+      m1: { term: 4, index: 120 },
+      m2: { term: 5, index: 90 },
+      m3: { term: 5, index: 101 },
+      m4: 'timeout',
+      m5: { term: 5, index: 100 },
+    },
+  ],
+  ['a voter if the logs are equal', 'z', { 'replica-oc': LEARNER, z: {}, m1: 'timeout' }],
+  [
+    'a replica if it has more writes',
+    'replica-oc',
+    { m1: {}, 'replica-oc': { ...LEARNER, index: 11 } },
+  ],
+  ['a member that can apply its log', 'm2', { m1: SAFE, m2: {}, m3: 'uninitialized' }],
+])('recover chooses %s', async (_, best, members) => {
+  expect(await run(members, 'recover', '-y')).toMatchObject({ recovered: [best], code: 0 })
+})
+
+test('recover does not choose if a member has data that it cannot report', async () => {
+  const members = { m1: {}, m2: 'unavailable', m3: 'timeout' }
+  const { err, code, recovered } = await run(members, 'recover', '-y')
+  expect(err).toMatch(/m1 +last log index 10, term 1\n +m2 +error unavailable\n +m3 +unreachable\n/)
+  expect([code, recovered]).toEqual([1, []])
+  expect((await run(members, 'recover', 'm1', '-y')).recovered).toEqual(['m1'])
+})
+
+test.each<[boolean, Members]>([
+  [true, { m1: {}, m2: 'timeout', m3: 'uninitialized' }],
+  [true, { m1: {}, m2: 'timeout', m3: 'timeout', a: LEARNER, b: LEARNER }],
+  [false, { m1: {}, m2: {}, m3: {} }],
+  [false, { m1: {}, m2: {}, m3: 'timeout', 'replica-oc': 'timeout' }],
+  [false, { m1: SAFE, m2: SAFE, m3: 'timeout' }],
+  [false, { m1: {}, m2: 'unavailable', m3: 'unavailable' }],
+  [false, { m1: {}, m2: 'overloaded', m3: 'timeout' }],
+])('doctor suggests a recovery (%s) only if most voters are lost: %j', async (isLost, members) => {
+  const { out, code } = await run(members, 'doctor')
+  expect([code, out.includes('quorate recover')], out).toEqual([5, isLost])
 })

@@ -3,24 +3,15 @@ import type { Command } from 'commander'
 import { adminRequest, clusterPath } from '../admin-api.ts'
 import { CommandError } from '../errors.ts'
 import { example, prose } from '../help.ts'
+import { fetchMemberStates, type LogEnd, type MemberState } from '../member-states.ts'
 import { show } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
 import { confirm } from '../prompt.ts'
+import { ADD_MEMBER } from '../runbooks.ts'
 
 interface RecoverOptions {
   readonly yes?: boolean
   readonly force?: boolean
-}
-
-interface MemberLog {
-  readonly name: string
-  /** The last entry of the member's log, committed or not. Null if the member is unreachable. */
-  readonly last: LogEnd | null
-}
-
-interface LogEnd {
-  readonly term: number
-  readonly index: number
 }
 
 interface Recovered {
@@ -29,13 +20,6 @@ interface Recovered {
   readonly warning: string
 }
 
-const MEMBER_TIMEOUT_MS = 3000
-/**
- * The timeout for listing members. It is longer than usual because the request may time out on each
- * lost member before it reaches a live member.
- */
-const LIST_TIMEOUT_MS = 15_000
-
 export function register(program: Command): void {
   const command = program
     .command('recover')
@@ -43,26 +27,33 @@ export function register(program: Command): void {
       prose(`Recover a cluster that has permanently lost its quorum.
 
 Restarts the cluster from the data of one member, by default the one with the most up-to-date log.
-Writes that only the lost members had are lost. If the cluster still has a quorum, use "quorate
-member remove" instead. Prompts for confirmation.`),
+If logs are equal, it prefers a voter. Writes that only the lost members had are lost. If the
+cluster still has a quorum, use "quorate member remove" instead. Prompts for confirmation.`),
     )
     .argument('[member]')
     .option('-y, --yes', 'skip the confirmation prompt')
     .option('--force', 'recover even if the cluster still has a quorum')
     .action(async (requested: string | undefined, { yes = false, force }: RecoverOptions) => {
-      const logs = await fetchMemberLogs(command)
-      const lines = logs.map(
-        ({ name, last }) =>
-          `  ${name.padEnd(10)}${last === null ? 'unreachable' : `last log index ${last.index}, term ${last.term}`}\n`,
-      )
-      warn(lines.join(''))
-      const [best] = logs.toSorted((a, b) => compareLogs(b.last, a.last))
+      const logs = await fetchMemberStates(command).catch((error: unknown) => {
+        // The member that the user names may still respond.
+        if (requested === undefined) throw error
+        return []
+      })
+      warn(logs.map(formatMember).join(''))
+      const [best] = logs.toSorted((a, b) => compareMembers(b, a))
       const name = requested ?? (best?.last == null ? undefined : best.name)
       if (name === undefined)
         throw new CommandError(
           'No member reported the state of its log.',
           undefined,
           'Name the member to recover from, for example: quorate recover m2',
+        )
+      const unready = logs.find(({ rejection }) => rejection !== undefined)
+      if (unready !== undefined && requested === undefined)
+        throw new CommandError(
+          `${unready.name} is not lost, but did not report its log. Recovery would erase its data.`,
+          undefined,
+          'Fix its error first, or name the member to recover from.',
         )
       const chosen = logs.find((member) => member.name === name)
       const isBehind = best !== undefined && compareLogs(chosen?.last ?? null, best.last) < 0
@@ -80,7 +71,7 @@ member remove" instead. Prompts for confirmation.`),
       show(command, {
         simple: () =>
           `${name} is now the only member, at revision ${response.revision}. Removed: ${response.lost_members.join(', ')}\n` +
-          `Next, run "quorate member add" until there are three members, and restart clients that track revisions.\n`,
+          `Next, run ${ADD_MEMBER} until there are three members, add any read replicas again, and restart clients that track revisions.\n`,
         json: () => response,
       })
     })
@@ -98,27 +89,19 @@ function compareLogs(a: LogEnd | null, b: LogEnd | null): number {
 }
 
 /**
- * Returns the last entry in each member's log, or an empty list if the members are unknown. It
- * reads them from the metrics, which each member can serve by itself. Logging in or calling
- * MemberList would need a quorum.
+ * Returns a positive number if `a` is the better member to recover from. Keeping writes comes first.
+ * With equal logs, it prefers a member that can apply its log, and then a voter, because the owner
+ * chose the voters' regions for the cluster's writes.
  */
-async function fetchMemberLogs(command: Command): Promise<MemberLog[]> {
-  const metrics = (path: string, timeout: number) =>
-    adminRequest(command, `${clusterPath(command)}${path}/metrics`, {
-      method: 'GET',
-      isText: true,
-      timeout,
-    }).catch(() => '') as Promise<string>
-  const all = await metrics('', LIST_TIMEOUT_MS)
-  const names = [...all.matchAll(/^quorate_member_region\{member="([^"]+)"/gm)]
-  return Promise.all(
-    names.map(async ([, name = '']) => {
-      const memberMetrics = await metrics(`/members/${name}`, MEMBER_TIMEOUT_MS)
-      const [term, index] = ['term', 'index'].map(
-        (field) => new RegExp(`^quorate_log_last_${field} (\\d+)`, 'm').exec(memberMetrics)?.[1],
-      )
-      const last = term && index ? { term: Number(term), index: Number(index) } : null
-      return { name, last }
-    }),
+function compareMembers(a: MemberState, b: MemberState): number {
+  return (
+    compareLogs(a.last, b.last) ||
+    Number(b.safeModeIndex > 0) - Number(a.safeModeIndex > 0) ||
+    Number(b.isLearner) - Number(a.isLearner)
   )
+}
+
+function formatMember({ name, last, isLearner, rejection = 'unreachable' }: MemberState): string {
+  const log = last === null ? rejection : `last log index ${last.index}, term ${last.term}`
+  return `  ${name.padEnd(9)} ${log}${isLearner ? ' (not a voter)' : ''}\n`
 }

@@ -1,6 +1,6 @@
 /** The checks that `quorate doctor` runs against a cluster. */
 
-import type { Client } from '@quorate/client'
+import type { Client, QuorateError } from '@quorate/client'
 import { Alarm, MemberList, Range, Status } from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { replicaName, replicaRegion } from '../../../../src/cluster/replicas.ts'
@@ -8,13 +8,17 @@ import { SAFE_MODE } from '../../../../src/errors.ts'
 import { isLoopback } from '../../../../src/worker/http/loopback.ts'
 import { clusterPath } from '../admin-api.ts'
 import { clientTo, connect, endpointUrls, tlsOptions } from '../connect.ts'
+import { memberEndpoint } from '../endpoints.ts'
 import { fetchWith } from '../fetch.ts'
 import { type Globals, globalsOf } from '../globals.ts'
+import { isLostReason } from '../member-states.ts'
 import { formatDuration } from '../output/units.ts'
 import { voterRegions } from '../placement.ts'
 import { hasReason } from '../reason.ts'
+import * as runbooks from '../runbooks.ts'
 import type { Deployment } from './bindings.ts'
 import { type Finding, failure, faultToleranceFindings, passed, warning } from './finding.ts'
+import { outageFindings } from './outage.ts'
 
 /**
  * The maximum clock skew to tolerate. It allows for network delay and for the Date header's
@@ -23,8 +27,6 @@ import { type Finding, failure, faultToleranceFindings, passed, warning } from '
 const MAX_SKEW_MS = 5000
 /** How many log entries a healthy member may lag behind under write load. */
 const MAX_LAG = 1000n
-const SAFE_MODE_ADVICE =
-  'Save a snapshot, then deploy a fix or roll back. See "Recover from safe mode" in the operations guide.'
 const KEY = Buffer.from('quorate-doctor')
 
 export async function clusterFindings(
@@ -64,8 +66,7 @@ export async function clusterFindings(
     versionFinding(url, serverVersion, version),
     ...clockFindings(response.headers.get('date')),
     ...authFindings(url, anonymousRead?.status, serverVersion !== null, globals),
-    ...(await healthFindings(command)),
-    ...(await membersFindings(command, globals, serverVersion === null ? null : url)),
+    ...(await healthFindings(command, serverVersion !== null)),
   ]
   const isKnown = serverVersion !== null && anonymousRead !== null && anonymousRead.status < 500
   return { globals, needsUser: isKnown ? !anonymousRead.ok : undefined, findings }
@@ -119,25 +120,22 @@ function authFindings(
   ]
 }
 
-async function healthFindings(command: Command): Promise<Finding[]> {
+async function healthFindings(command: Command, isQuorate: boolean): Promise<Finding[]> {
   const client = await connect(command)
+  const checkMembers = () => membersFindings(client, globalsOf(command), isQuorate)
   const startedAt = performance.now()
   try {
     await client.call(Range, { key: KEY })
   } catch (error) {
     const { message, code } = error as { readonly message: string; readonly code?: string }
-    if (hasReason(error, 'safeMode'))
-      return [failure(`A test read failed: ${message}`, SAFE_MODE_ADVICE)]
+    const problem = `A test read failed: ${message}`
+    if (code === 'UNAUTHENTICATED' || hasReason(error, 'userEmpty', 'authFailed', 'noPasswordUser'))
+      return [failure(problem, 'Authenticate with --user NAME.')]
     // A permission error still proves that the cluster has a quorum.
     if (code !== 'PERMISSION_DENIED')
       return [
-        failure(
-          `A test read failed: ${message}`,
-          code === 'UNAUTHENTICATED' ||
-            hasReason(error, 'userEmpty', 'authFailed', 'noPasswordUser')
-            ? 'Authenticate with --user NAME.'
-            : 'If a majority of the members is permanently lost, run: quorate recover',
-        ),
+        failure(problem, hasReason(error, 'safeMode') ? runbooks.SAFE_MODE : ''),
+        ...(await (isQuorate ? outageFindings(command) : checkMembers())),
       ]
   }
   return [
@@ -145,13 +143,8 @@ async function healthFindings(command: Command): Promise<Finding[]> {
       `The cluster has a quorum (read took ${formatDuration(Math.round(performance.now() - startedAt))})`,
     ),
     ...(await alarmFindings(client)),
+    ...(await checkMembers()),
   ]
-}
-
-const ALARM_ADVICE: Readonly<Record<string, string>> = {
-  NOSPACE:
-    'The database is full. Run "quorate compaction", "quorate defrag" and "quorate alarm disarm".',
-  CORRUPT: 'The members have different data. Remove the member that differs and add it again.',
 }
 
 async function alarmFindings(client: Client): Promise<Finding[]> {
@@ -160,32 +153,29 @@ async function alarmFindings(client: Client): Promise<Finding[]> {
   return alarms.map(({ alarm, memberID }) =>
     failure(
       `Alarm ${alarm} is active on member ${memberID.toString(16)}`,
-      ALARM_ADVICE[alarm] ?? '',
+      alarm === 'CORRUPT' ? runbooks.corruptMember(memberID) : runbooks.NO_SPACE,
     ),
   )
 }
 
-/**
- * Checks each member. If `url` is set, it is a Quorate edge that routes to members by name.
- * Otherwise, each member is contacted at its client URL.
- */
+/** Checks each member. A Quorate edge routes to members by name, and etcd's have client URLs. */
 async function membersFindings(
-  command: Command,
+  client: Client,
   globals: Globals,
-  url: string | null,
+  isQuorate: boolean,
 ): Promise<Finding[]> {
-  const client = await connect(command)
   const { members } = await client
     .call(MemberList, { linearizable: false })
     .catch(() => ({ members: [] }))
-  const { clusterName: _, ...plain } = globals
-  const safeModeErrors = new Map<string, string>()
+  const rejections = new Map<string, QuorateError>()
   const statuses = await Promise.all(
     members.map(async ({ name, clientURLs }) => {
-      const urls = url === null ? clientURLs : [`${url}${clusterPath(command)}/members/${name}`]
-      return (await clientTo(urls, plain)).call(Status, {}).catch((error: unknown) => {
-        // A member in safe mode cannot check a token that was issued after it stopped.
-        if (hasReason(error, 'safeMode')) safeModeErrors.set(name, (error as Error).message)
+      if (name === '') return null
+      const member = isQuorate
+        ? (await memberEndpoint(globals, name)).client
+        : await clientTo(clientURLs, globals, { cluster: undefined })
+      return member.call(Status, {}).catch((error: QuorateError) => {
+        if (error.reason !== undefined && !isLostReason(error.reason)) rejections.set(name, error)
         return null
       })
     }),
@@ -200,25 +190,25 @@ async function membersFindings(
     ...members.flatMap((member, i): Finding[] => {
       const { name, ID } = member
       const status = statuses[i]
-      const safeMode =
-        safeModeErrors.get(name) ?? status?.errors.find((text) => text.startsWith(SAFE_MODE))
-      if (safeMode !== undefined) return [failure(`${name}: ${safeMode}`, SAFE_MODE_ADVICE)]
+      const rejection = rejections.get(name)
+      // A member in safe mode cannot check a token that was issued after it stopped.
+      const problem = rejection?.message ?? status?.errors.find((e) => e.startsWith(SAFE_MODE))
+      const isInSafeMode = rejection === undefined || hasReason(rejection, 'safeMode')
+      if (problem !== undefined)
+        return [failure(`${name}: ${problem}`, isInSafeMode ? runbooks.SAFE_MODE : '')]
       const region = replicaRegion(member)
       // Reads fail over to other members, so a missing replica only adds latency.
-      if (region !== null && (status == null || name === ''))
+      if (region !== null && status == null)
         return [
           warning(
             `The read replica ${replicaName(region)} ${name === '' ? 'has not started' : 'is unreachable'}`,
             `If this persists, run "quorate replicas remove ${region}", then "quorate replicas add ${region}".`,
           ),
         ]
-      if (status == null)
-        return [
-          failure(
-            `${name} is unreachable`,
-            `If it is permanently lost, run "quorate member remove ${ID.toString(16)}", then "quorate member add".`,
-          ),
-        ]
+      if (status == null) {
+        const absent = name === '' ? `${ID.toString(16)} has not started` : `${name} is unreachable`
+        return [failure(absent, runbooks.lostMember(ID))]
+      }
       return [
         ...(last - status.raftIndex > MAX_LAG
           ? [
@@ -229,12 +219,7 @@ async function membersFindings(
             ]
           : []),
         ...(status.dbSizeQuota > 0n && status.dbSizeInUse * 10n > status.dbSizeQuota * 8n
-          ? [
-              warning(
-                `${name} has used over 80% of its storage quota`,
-                'Run "quorate compaction", then "quorate defrag".',
-              ),
-            ]
+          ? [warning(`${name} has used over 80% of its storage quota`, runbooks.COMPACT)]
           : []),
       ]
     }),
