@@ -63,20 +63,21 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "A NOSPACE alarm is active, and writes that add data are rejected"
-          description: Compact the history, then run "quorate alarm disarm".
+          description: Free some space, then run "quorate alarm disarm". See "Clear a NOSPACE alarm" in docs/guides/operations.md.
 
       - alert: QuorateSafeMode
         expr: quorate_safe_mode_index > 0
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} is in safe mode because it cannot apply log entry {{ $value }}"
-          description: Run "quorate doctor" to see the error. Save a snapshot, then deploy a fix or roll back.
+          description: Run "quorate doctor" as root. Save a snapshot, then deploy a fix or roll back. See "Recover from safe mode" in docs/guides/operations.md.
 
       - alert: QuorateCorrupt
         expr: quorate_alarms{alarm="CORRUPT"} > 0
         labels: { severity: critical }
         annotations:
           summary: "A CORRUPT alarm is active because the members' data differs, and changes to keys and leases are rejected"
+          description: Run "quorate doctor" to see which member differs. See "Repair a corrupt member" in docs/guides/operations.md.
 
       - alert: QuorateMemberLostData
         expr: max by (member) (quorate_member_lost_data) > 0

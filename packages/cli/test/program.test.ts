@@ -54,7 +54,7 @@ test('every command in the documentation parses', async () => {
   const lines = code
     .filter(([, language = '', block]) => /^(?:sh)?$/.test(language) && !block?.includes('Usage:'))
     .flatMap(([, , block = '']) => block.replace(/\\\n\s*/g, '').split('\n'))
-    .flatMap((line) => COMMAND.exec(line.replace(/<\w[^>]*>/, '1a'))?.[1] ?? [])
+    .flatMap((line) => COMMAND.exec(line.replace(/<\w[^>]*>/g, '12'))?.[1] ?? [])
   expect(lines.length).toBeGreaterThan(20)
   const parseCommand = await createParser()
   for (const line of lines) expect(await parseCommand(line), line).not.toBe('')

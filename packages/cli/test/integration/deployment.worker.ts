@@ -45,7 +45,8 @@ export class QuorateMember extends Member {
 export default {
   async fetch(request, env, ctx) {
     const { pathname, search } = new URL(request.url)
-    if (pathname !== '/deploy') return worker.fetch(request, env, ctx)
+    const deployed = { ...env, QUORATE_CLIENT_URLS: '' }
+    if (pathname !== '/deploy') return worker.fetch(request, deployed, ctx)
     version = search === '?old' ? 'old' : 'fixed'
     const restart = (name: string) => env.MEMBERS.get(env.MEMBERS.idFromName(name)).fetch(RESTART)
     await Promise.allSettled([...objects].map(restart))

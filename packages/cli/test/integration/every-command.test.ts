@@ -1,0 +1,369 @@
+/**
+ * Runs every command against the deployed shape. The list comes from the command tree, so a new
+ * command fails this test until it has a row. Each row sets up what it needs.
+ */
+import { execFile } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { promisify } from 'node:util'
+import { Alarm, MemberList, Status } from '@quorate/client/rpc'
+import type { Command } from 'commander'
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
+import { launch, root } from '../../../../test/harness/processes.ts'
+import { programWith } from '../../src/program.ts'
+import { quorate } from '../run.ts'
+import { ANN, PASSWORD, ROOT, startDeployed } from './deployment.ts'
+import { startProxy } from './faulty-proxy.ts'
+
+const BIN = join(root, 'packages/cli/bin/quorate.js')
+const MEMBERS = ['m1', 'm2', 'm3', 'replica-oc']
+
+/** The commands that have no row, and why. */
+const WITHOUT_ROW: Readonly<Record<string, string>> = {
+  create: 'only writes files',
+  init: 'only writes files',
+  completion: 'only prints a script',
+  dev: 'starts its own cluster',
+  etcd: 'starts its own cluster',
+  deploy: 'creates this shape in deploy.test.ts',
+  fault: 'needs a process per member, and runs in runbooks.test.ts',
+  'make-mirror': 'runs in commands.test.ts',
+  top: 'needs a terminal',
+  'check perf': 'takes a minute',
+  'check datascale': 'writes 10,000 keys',
+}
+
+const { url, dir, q } = await startDeployed(afterAll)
+vi.stubEnv('QUORATE_ENDPOINTS', url)
+/** The command lines that the current test has run. */
+let lines: string[] = []
+
+/** Runs a command in this process. */
+function attempt(line: string) {
+  lines.push(line)
+  return quorate(line.split(' '))
+}
+
+/** Runs a command that must succeed, and returns its stdout. */
+async function run(line: string): Promise<string> {
+  const { out, err, code } = await attempt(line)
+  expect(code, `${line}\n${out}${err}`).toBe(0)
+  return out
+}
+
+const asAnn = (line: string) => run(`${line} --user ${ANN}`)
+const json = async (line: string) => JSON.parse(await run(`${line} -w json`))
+
+/** Runs a command in its own process, for stdin. Returns its stdout. */
+async function pipe(line: string, input: string): Promise<string> {
+  lines.push(line)
+  const running = promisify(execFile)(process.execPath, [BIN, ...line.split(' ')], { cwd: dir })
+  running.child.stdin?.end(input)
+  return (await running).stdout
+}
+
+/** Runs a command that does not end by itself, until it prints `expected`. */
+async function stream(line: string, expected: string, trigger = async (): Promise<unknown> => 0) {
+  lines.push(line)
+  const { child, output } = launch(process.execPath, [BIN, ...line.split(' '), '--user', ANN])
+  onTestFinished(() => void child.kill('SIGKILL'))
+  await expect.poll(() => trigger().then(output)).toContain(expected)
+}
+
+async function idOf(name: string): Promise<string> {
+  const { members } = await q.call(MemberList, { linearizable: true })
+  return members.find((member) => member.name === name)?.ID.toString(16) ?? ''
+}
+
+/** Returns the members in the lines of a command that ran with `--cluster`. */
+const membersIn = (output: string) => output.match(/(?<=\/members\/)[\w-]+/g)?.sort()
+const textOf = async (key: string) => (await q.get(key))?.text()
+const newLease = async () => /^lease (\w+)/.exec(await asAnn('lease grant 600'))?.[1] ?? ''
+const newBackup = async (flags = '') => String((await json(`backup${flags}`)).key)
+
+/** Creates a cluster with one member, in which the key `k` is `v`. Returns the flag to select it. */
+async function newCluster(name: string): Promise<string> {
+  await run(`clusters create ${name} --regions weur`)
+  await run(`put k v --cluster-name ${name}`)
+  return `--cluster-name ${name}`
+}
+
+/** Each key lists the commands that its row runs and checks. */
+const ROWS: Readonly<Record<string, () => Promise<void>>> = {
+  async 'cache-lifetime, settle'() {
+    // This row is first, so that the settled writes of the others do not wait.
+    expect(await run('cache-lifetime 0s')).toContain('cache lifetime: 0 ms')
+    const { revision } = await q.put('settled', 'yes')
+    expect(await asAnn(`settle ${revision}`)).toBe(`settled revision ${revision}\n`)
+    const atReplica = `--endpoints ${url}/members/replica-oc --consistency s`
+    expect(await asAnn(`get settled ${atReplica}`)).toBe('settled\nyes\n')
+  },
+  async 'put, get, del'() {
+    await asAnn('put a 1 --settle')
+    expect(await asAnn('get a')).toBe('a\n1\n')
+    expect(await asAnn('del a')).toBe('1\n')
+    expect(await textOf('a')).toBe(undefined)
+  },
+  async txn() {
+    expect(await pipe(`txn --user ${ANN}`, '\nput txn 1\n\n\n')).toContain('SUCCESS')
+    expect(await textOf('txn')).toBe('1')
+  },
+  async 'watch, tail'() {
+    const put = () => q.put('live/a', 'news')
+    await Promise.all([stream('watch live/a', 'news', put), stream('tail live/', 'news', put)])
+  },
+  async 'lease grant, lease list, lease keep-alive, lease timetolive, lease revoke'() {
+    const id = await newLease()
+    await asAnn(`put leased x --lease ${id}`)
+    expect(await asAnn('lease list')).toContain(id)
+    expect(await asAnn(`lease keep-alive ${id} --once`)).toContain('keepalived with TTL(600)')
+    expect(await asAnn(`lease timetolive ${id} --keys`)).toContain('[leased]')
+    await asAnn(`lease revoke ${id}`)
+    expect(await textOf('leased')).toBe(undefined)
+  },
+  async 'ls, show, history, diff, rollback'() {
+    const { revision } = await q.put('tree/a', 'old')
+    await asAnn('put tree/a new')
+    expect(await asAnn('ls tree/')).toBe('tree/ (1)\n└─ a\n')
+    expect(await asAnn('show tree/a')).toContain('new')
+    expect(await asAnn('history tree/a')).toMatch(/ann\n.*new\n.*root\n.*old\n$/)
+    expect(await asAnn(`diff tree/a@${revision}`)).toContain('-old\n+new\n')
+    await asAnn(`rollback tree/a --to ${revision} --yes --settle`)
+    expect(await textOf('tree/a')).toBe('old')
+  },
+  async 'import, edit, export'() {
+    const file = join(dir, 'keys.json')
+    writeFileSync(file, '{"limit":"max 5"}')
+    await asAnn(`import ${file} files/ --settle`)
+    vi.stubEnv('VISUAL', 'sed -i.old s/5/6/')
+    await pipe(`edit files/limit --user ${ANN}`, '')
+    await asAnn(`export files/ --output ${file}`)
+    expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual({ limit: 'max 6' })
+  },
+  async 'lock, elect'() {
+    await Promise.all([stream('lock door', 'door/'), stream('elect chair ann', '\nann\n')])
+    expect([await q.count({ prefix: 'door/' }), await q.count({ prefix: 'chair/' })]).toEqual([
+      1, 1,
+    ])
+  },
+  async 'compaction, defrag'() {
+    await q.put('compacted', '1')
+    const { revision } = await q.put('compacted', '2')
+    await run(`compaction ${revision} --physical`)
+    expect((await attempt(`get compacted --rev ${revision - 1n}`)).err).toContain('compacted')
+    expect(membersIn(await run('defrag --cluster'))).toEqual(MEMBERS)
+  },
+  async 'endpoint health, endpoint status, endpoint hashkv'() {
+    const { revision } = await q.put('hashed', '1', { settle: true })
+    expect(membersIn(await asAnn('endpoint health --cluster'))).toEqual(MEMBERS)
+    // The password is read once, although the command calls every member.
+    const status = await pipe('endpoint status --cluster --user root', `${PASSWORD}\n`)
+    expect(membersIn(status)).toEqual(MEMBERS)
+    const hashes = await run(`endpoint hashkv --cluster --rev ${revision}`)
+    expect(membersIn(hashes)).toEqual(MEMBERS)
+    expect(new Set(hashes.match(/, \d+,/g)).size).toBe(1)
+  },
+  async 'alarm list, alarm disarm'() {
+    await q.call(Alarm, { action: 'ACTIVATE', memberID: 5n, alarm: 'NOSPACE' })
+    await q.call(Alarm, { action: 'ACTIVATE', memberID: 0n, alarm: 'CORRUPT' })
+    const listed = await asAnn('alarm list')
+    expect(listed.split('\n').sort()).toEqual([
+      '',
+      'memberID:0 alarm:CORRUPT',
+      'memberID:5 alarm:NOSPACE',
+    ])
+    expect(await run('alarm disarm')).toBe(listed)
+    expect(await run('alarm list')).toBe('')
+  },
+  async doctor() {
+    for (const out of [await asAnn('doctor'), await pipe('doctor --user root', `${PASSWORD}\n`)]) {
+      expect(out).toContain('✓ Unauthenticated requests are rejected')
+      expect(out).toContain('✓ The cluster has a quorum')
+      expect(out).toContain('✓ 3 members: the cluster tolerates the loss of 1')
+      expect(out).not.toMatch(/✗|replica/)
+    }
+  },
+  async verify() {
+    let tested: unknown
+    const proxy = await startProxy(url, async ({ path, forward }) => {
+      const [, cluster] = /^(\/clusters\/verify-[^/]+)\/members\/m1\/metrics/.exec(path) ?? []
+      if (cluster !== undefined) tested = JSON.parse(await text(await forward(cluster))).members
+      return undefined
+    })
+    onTestFinished(proxy.close)
+    const { checks } = await json(`verify ${proxy.url} --only placement,round-trips`)
+    expect(tested).toEqual([
+      { name: 'm1', region: 'wnam' },
+      { name: 'm2', region: 'weur' },
+      { name: 'm3', region: 'apac' },
+      { name: 'replica-oc', region: 'oc', learner: true },
+    ])
+    const [placement, roundTrips] = checks
+    expect(placement.summary).toContain('m1 in wnam, m2 in weur, m3 in apac, replica-oc in oc')
+    expect(roundTrips.figures.members.map(({ name }: { name: string }) => name)).toEqual(MEMBERS)
+  },
+  async recover() {
+    const { err, code } = await attempt('recover --yes')
+    expect(err).toMatch(/replica-oc +last log index \d.*not a voter/)
+    expect([code, err]).toEqual([1, expect.stringContaining('still has a quorum (3 of 3 voters)')])
+  },
+  async 'move-leader'() {
+    for (const name of ['m2', 'm3']) {
+      const id = await idOf(name)
+      // The second time, this endpoint is not the leader.
+      await run(`move-leader ${id} --endpoints ${url}/members/m1`)
+      await expect.poll(async () => (await q.call(Status, {})).leader.toString(16)).toBe(id)
+    }
+  },
+  async 'member add, member update, member promote, member list, member remove, member forget'() {
+    await run('member add m4 --learner --peer-urls http://m4.enam:2380')
+    await expect.poll(() => idOf('m4')).not.toBe('')
+    const id = await idOf('m4')
+    await run(`member update ${id} --peer-urls http://m4.enam:2381`)
+    await expect.poll(async () => (await attempt(`member promote ${id}`)).err).toBe('')
+    expect(await asAnn('member list')).toContain(`${id}, started, m4, http://m4.enam:2381, , false`)
+    expect((await attempt(`member forget ${id}`)).err).toContain('no removed member has this ID')
+    await run(`member remove ${id}`)
+    expect(await run(`member forget ${id}`)).toContain('forgotten')
+    expect(await idOf('m4')).toBe('')
+  },
+  async 'replicas add, replicas list, replicas remove'() {
+    await run('replicas add sam')
+    await expect.poll(() => asAnn('replicas list')).toMatch(/^oc, .* started\nsam, .* started\n$/)
+    await run('replicas remove sam')
+    expect(await idOf('replica-sam')).toBe('')
+  },
+  async 'upgrade status, upgrade finalize'() {
+    const [{ members }] = (await json('upgrade status')).clusters
+    expect(members.map(({ name }: { name: string }) => name).sort()).toEqual(MEMBERS)
+    expect(await run('upgrade finalize --yes')).toMatch(/^default: format \d+, finalized/)
+  },
+  async 'downgrade validate, downgrade enable, downgrade cancel'() {
+    expect(await run('downgrade validate 3.6')).toContain('success')
+    const { err, code } = await attempt('downgrade enable 3.6')
+    expect([code, err]).toEqual([1, expect.stringContaining('is not supported')])
+    expect(await run('downgrade cancel')).toContain('success')
+  },
+  async 'clusters create, clusters list, clusters delete'() {
+    const prod = await newCluster('prod')
+    expect(await run('clusters list')).toContain('prod, ready, m1 in weur\n')
+    expect(await run(`endpoint status --cluster ${prod}`)).toContain('/clusters/prod/members/m1')
+    expect((await attempt(`clusters list --user ${ANN}`)).err).toContain('with --user root')
+    expect((await attempt('clusters delete prod')).err).toContain('Nothing was deleted')
+    expect(await run('clusters delete prod --yes')).toBe('Deleted cluster prod\n')
+    expect(await run('clusters list')).not.toContain('prod')
+  },
+  async 'backup, restore, rebuild'() {
+    const tenant = await newCluster('tenant')
+    const [owners, ofDefault] = [await newBackup(` ${tenant}`), await newBackup()]
+    // The cluster's admin changes root's password, destroys the data, and backs that up.
+    await pipe(`user passwd root --no-interactive ${tenant}`, 'of-the-admin')
+    const admin = `${tenant} --user root:of-the-admin`
+    await run(`del k ${admin}`)
+    const admins = await newBackup(` ${admin}`)
+    for (const flags of [tenant, admin])
+      expect(await run(`backup --list ${flags}`)).toBe(`${admins}\n${owners}\n`)
+
+    await run('clusters delete tenant --yes')
+    expect(await run(`rebuild ${ofDefault}`)).toContain(`tenant: restored: ${owners}`)
+    expect(await run(`get k ${tenant}`)).toBe('k\nv\n')
+    await run(`restore ${owners} --cluster-name copy --regions weur`)
+    expect(await run('get k --cluster-name copy')).toBe('k\nv\n')
+  },
+  async 'snapshot save, snapshot status, snapshot restore'() {
+    const file = join(dir, 'saved.db')
+    const { revision } = await q.put('saved', 'yes', { settle: true })
+    await run(`snapshot save ${file}`)
+    expect((await json(`snapshot status ${file}`)).revision).toBeGreaterThanOrEqual(revision)
+    await run(`snapshot restore ${file} --cluster-name saved --regions weur`)
+    expect(await asAnn('get saved --cluster-name saved')).toBe('saved\nyes\n')
+  },
+  async migrate() {
+    const [old, file] = [await newCluster('old'), join(dir, 'old.db')]
+    for (const line of ['put b 1', 'del b', 'compaction 3', 'put k 4', `snapshot save ${file}`])
+      await run(`${line} ${old}`)
+    const hashes = []
+    for (const [i, from] of [`${url}/clusters/old`, file].entries()) {
+      const target = `--cluster-name new${i}`
+      const flags = `--from ${from} --from-user ${ROOT} --regions weur`
+      hashes.push((await json(`migrate ${flags} ${target}`)).hash)
+      expect(await run(`get k ${target}`)).toBe('k\n4\n')
+    }
+    expect(hashes).toEqual([expect.any(Number), hashes[0]])
+  },
+  async 'login, profile list, profile remove'() {
+    vi.stubEnv('QUORATE_USER', '')
+    vi.stubEnv('QUORATE_ENDPOINTS', '')
+    onTestFinished(() => void vi.stubEnv('QUORATE_USER', ROOT).stubEnv('QUORATE_ENDPOINTS', url))
+    const login = `login ${url} --profile prod --password`
+    expect((await attempt(`${login} wrong`)).err).toContain('authentication failed')
+    expect(await run('profile list')).toBe('')
+    await run(`${login} ${PASSWORD}`)
+    expect(await run('profile list')).toBe(`prod, ${url}, default, root\n`)
+    expect(await run('clusters list --profile prod')).toContain('default, ready')
+    expect(membersIn(await run('endpoint status --cluster --profile prod'))).toEqual(MEMBERS)
+    await run('profile remove prod')
+    expect((await attempt('ls --profile prod')).err).toContain('there is no profile named prod')
+  },
+  async 'user add, user list, user passwd, user delete'() {
+    await run('user add bob:first')
+    expect(await run('user list')).toContain('bob\n')
+    await pipe('user passwd bob --no-interactive', 'second')
+    expect(await run('user get bob --user bob:second')).toBe('User: bob\nRoles:\n')
+    await run('user delete bob')
+    expect(await run('user list')).not.toContain('bob')
+  },
+  async 'role add, role grant-permission, role get, role revoke-permission, role list, role delete'() {
+    await run('role add reader')
+    await run('role grant-permission reader read shop/ --prefix')
+    expect(await run('role get reader')).toContain('(prefix shop/)')
+    await run('role revoke-permission reader shop/ --prefix')
+    expect(await run('role get reader')).not.toContain('shop/')
+    expect(await run('role list')).toContain('reader\n')
+    await run('role delete reader')
+    expect(await run('role list')).not.toContain('reader')
+  },
+  async 'user revoke-role, user grant-role, user get'() {
+    await run('user revoke-role ann app')
+    expect((await attempt(`get a --user ${ANN}`)).err).toContain('permission denied')
+    await run('user grant-role ann app')
+    expect(await asAnn('user get ann')).toBe('User: ann\nRoles: app\n')
+  },
+  async 'auth status, auth enable, auth disable'() {
+    expect(await run('auth enable')).toBe('Authentication Enabled\n')
+    for (const flags of [await newCluster('closed'), '--cluster-name default']) {
+      const { err, code } = await attempt(`auth disable ${flags}`)
+      expect([code, err]).toEqual([1, expect.stringContaining('now rejects every request')])
+      await run(/quorate --user root (.*)/.exec(err)?.[1] ?? '')
+      expect(await run(`auth status ${flags}`)).toContain('Authentication Status: true')
+    }
+  },
+  async version() {
+    const served = (await fetch(`${url}/version`)).headers.get('quorate-version')
+    expect((await json('version')).version).toBe(served)
+  },
+}
+
+function leavesOf(command: Command): string[] {
+  return command.commands.flatMap((child) =>
+    child.commands.length === 0
+      ? child.name()
+      : leavesOf(child).map((leaf) => `${child.name()} ${leaf}`),
+  )
+}
+
+test('every command has a row', async () => {
+  const listed = [
+    ...Object.keys(ROWS).flatMap((row) => row.split(', ')),
+    ...Object.keys(WITHOUT_ROW),
+  ]
+  expect(listed.sort()).toEqual(leavesOf(await programWith()).sort())
+})
+
+test.each(Object.entries(ROWS))('%s', async (commands, row) => {
+  lines = []
+  await row()
+  const hasRun = (command: string) => lines.some((line) => `${line} `.startsWith(`${command} `))
+  expect(commands.split(', ').filter((command) => !hasRun(command))).toEqual([])
+})
