@@ -46,7 +46,7 @@ use "quorate snapshot save".`),
   example(command, 'quorate backup', 'quorate --cluster-name prod backup --list')
 }
 
-/** Calls as the deployment's owner if the user has the root password, or else as a cluster admin. */
+/** Calls as the deployment's owner if the user has the root password, or else as an admin. */
 async function request(command: Command, method: 'GET' | 'POST', name: string): Promise<unknown> {
   const send = (useToken: boolean) =>
     adminRequest(command, `${clusterPath(command)}/${name}`, { method, useToken })

@@ -89,9 +89,9 @@ function compareLogs(a: LogEnd | null, b: LogEnd | null): number {
 }
 
 /**
- * Returns a positive number if `a` is the better member to recover from. Keeping writes comes first.
- * With equal logs, it prefers a member that can apply its log, and then a voter, because the owner
- * chose the voters' regions for the cluster's writes.
+ * Returns a positive number if `a` is the better member to recover from. Keeping writes comes
+ * first. With equal logs, it prefers a member that can apply its log, and then a voter, because the
+ * owner chose the voters' regions for the cluster's writes.
  */
 function compareMembers(a: MemberState, b: MemberState): number {
   return (
