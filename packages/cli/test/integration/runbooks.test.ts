@@ -109,8 +109,9 @@ async function expectRepaired({ url }: Deployed, names: readonly string[]): Prom
 
 /** Kills the members' processes. They stay down. */
 async function kill({ dir }: Deployed, ...names: string[]): Promise<void> {
-  await step(`quorate fault kill ${names.join(' ')} --data-dir ${join(dir, 'data')}`)
-  process.chdir(dir)
+  // Vitest would take seconds to load the server's package, which this command imports.
+  const args = [join(root, 'packages/cli/bin/quorate.js'), 'fault', 'kill', ...names]
+  await promisify(execFile)(process.execPath, [...args, '--data-dir', join(dir, 'data')])
 }
 
 test('NOSPACE: every database is full', async () => {
