@@ -18,7 +18,7 @@ import type { BackupsEnv } from './admin/backups.ts'
 import { backupNow, listBackups } from './admin/backups.ts'
 import { backedUpClusters } from './admin/cluster-list-backup.ts'
 import type { ClustersEnv } from './admin/cluster-provisioning.ts'
-import { cluster, clusters } from './admin/clusters.ts'
+import { cluster, listClusters } from './admin/clusters.ts'
 import { events } from './admin/events.ts'
 import { CHECKS, checks, health } from './admin/health.ts'
 import { metrics } from './admin/metrics.ts'
@@ -73,6 +73,7 @@ const POST_ROUTES: Readonly<Record<string, Handler>> = {
 const GET_ROUTES: Readonly<Record<string, Handler>> = {
   '/backups': adminOnly('GET /backups', listBackups),
   '/backups/clusters': adminOnly('GET /backups/clusters', backedUpClusters),
+  '/clusters': adminOnly('GET /clusters', listClusters),
   '/events': events,
   '/snapshot': snapshotFile,
   '/upgrade': adminOnly('GET /upgrade', upgradeStatus),
@@ -116,7 +117,6 @@ export class Router {
     const rpc = request.method === 'POST' ? RPCS_BY_PATH.get(path) : undefined
     if (rpc?.responseStream) return postStream(rpc, context)
     if (rpc !== undefined) return postUnary(rpc, context)
-    if (splitURL(request.url).path === '/clusters') return clusters(context)
     if (path === '' && target.member === null) return cluster(context)
     return this.#hono.fetch(request, path === '' ? { ...context, path: '/' } : context)
   }
@@ -147,13 +147,14 @@ function noRoute({ request, headers, path }: Context, pages: Pages): Response {
   return path.startsWith('/v3/') ? gatewayError(Code.NotFound) : pageNotFound()
 }
 
-function version(): Response {
+function version({ authRequired }: Context): Response {
   const versions = {
     etcdserver: ETCD_VERSION,
     etcdcluster: ETCD_CLUSTER_VERSION,
     storage: ETCD_STORAGE_VERSION,
   }
-  return jsonResponse(versions, { 'quorate-version': QUORATE_VERSION })
+  const access = authRequired ? { 'quorate-auth-required': 'true' } : {}
+  return jsonResponse(versions, { 'quorate-version': QUORATE_VERSION, ...access })
 }
 
 /** Restricts a handler to the deployment's admin (admin/authorize.ts). */

@@ -9,7 +9,7 @@ import { textOf } from '../../base/bytes.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, EtcdError } from '../../errors.ts'
 import type { CallOptions } from '../context/context.ts'
-import type { OriginalCaller } from '../context/contract.ts'
+import { Method, type OriginalCaller } from '../context/contract.ts'
 import { isCrossOrigin } from '../http/gate.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
@@ -18,7 +18,13 @@ import type { GateEnv } from '../identity/access-mode.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
 import { type AuthMethod, authMethodOf } from '../logging/audit.ts'
 import { checkRootCredential, isAuthEnabled } from '../service/authenticate.ts'
-import { requestAdmission, responseError } from '../service/members.ts'
+import {
+  bodyOrThrow,
+  buildCall,
+  callMember,
+  requestAdmission,
+  responseError,
+} from '../service/members.ts'
 
 /** Which root user may make a call if the deployment has no root password. */
 type RequiredRoot =
@@ -58,9 +64,15 @@ export type AdminCall = keyof typeof ADMIN_CALLS
 
 /**
  * Admin calls that a cluster's root user may also make when the deployment requires authentication.
- * They only return information that root can already read.
+ * The dashboard needs them, and keeps only a token. They change nothing and reveal no keys or
+ * credentials. Only the default cluster's root may list clusters, and its events already name them.
  */
-const CLUSTER_ROOT_CALLS: readonly AdminCall[] = ['GET /metrics', 'GET /backups']
+const CLUSTER_ROOT_CALLS: readonly AdminCall[] = [
+  'GET /metrics',
+  'GET /backups',
+  'GET /upgrade',
+  'GET /clusters',
+]
 
 /** A caller that is authorized to make an admin call. */
 export interface Admin {
@@ -85,8 +97,8 @@ export async function authorizeAdmin<E extends GateEnv & IdentityEnv>(
   const { QUORATE_ROOT_PASSWORD: password = '' } = context.env
   if (password !== '' && (await presentsRootPassword(context, password))) return PASSWORD_ADMIN
   if (context.authRequired)
-    return CLUSTER_ROOT_CALLS.includes(call) && (await isClusterRoot(context))
-      ? ANONYMOUS
+    return CLUSTER_ROOT_CALLS.includes(call)
+      ? authorizeClusterRoot(call, context)
       : adminChallenge()
   const root: RequiredRoot = ADMIN_CALLS[call]
   if (root === 'anyone') return ANONYMOUS
@@ -101,16 +113,27 @@ export async function authorizeAdmin<E extends GateEnv & IdentityEnv>(
   }
 }
 
-/**
- * Reports whether the caller is root in the target cluster. Anonymous callers never reach a member.
- */
-async function isClusterRoot<E extends IdentityEnv>(context: RequestContext<E>): Promise<boolean> {
+/** Admits the root of the cluster that a call reads. Anonymous callers never reach a member. */
+async function authorizeClusterRoot<E extends IdentityEnv>(
+  call: AdminCall,
+  context: RequestContext<E>,
+): Promise<Admin | Response> {
+  const target =
+    ADMIN_CALLS[call] === 'default' ? { cluster: DEFAULT_CLUSTER, member: null } : context.target
   try {
-    const options = await readCallOptions(context)
-    return isRoot(await checkRoot(context.target.cluster, context, options))
+    // EVENTS checks for root on one member. AUTH_ADMIT needs a quorum, so the dashboard's polls
+    // would keep the cluster awake, and fail during an outage.
+    const events = buildCall(
+      Method.EVENTS,
+      new Uint8Array(0),
+      false,
+      await readCallOptions(context),
+    )
+    bodyOrThrow(await callMember(context.ports.client(target, context), events, false))
+    return ANONYMOUS
   } catch (e) {
-    if (e instanceof EtcdError) return false
-    throw e
+    if (!(e instanceof EtcdError)) throw e
+    return e.code === Code.Unavailable ? httpErrorResponse(e) : adminChallenge()
   }
 }
 

@@ -28,13 +28,8 @@ import { type ClustersEnv, provisionCluster } from './cluster-provisioning.ts'
 
 const EMPTY = new Uint8Array(0)
 
-/** Serves `/clusters`. */
-export async function clusters<E extends ClustersEnv>(
-  context: RequestContext<E>,
-): Promise<Response> {
-  if (context.request.method !== 'GET') return gatewayError(Code.Unimplemented)
-  const admin = await authorizeAdmin('GET /clusters', context)
-  if (admin instanceof Response) return admin
+/** Serves `GET /clusters`. */
+export async function listClusters<E>(context: RequestContext<E>): Promise<Response> {
   const list = await findClusters(context, '')
   return jsonResponse({
     clusters: [...list.clusters.map(clusterToJSON), ...list.deleted.map(deletedClusterToJSON)],

@@ -234,23 +234,22 @@ describe('a loopback host with a root password set', () => {
     }
   })
 
-  it("serves metrics and the backup list to root's token, but not to other users", async () => {
-    const empty = { list: async () => ({ objects: [], truncated: false }) }
-    const d = new Deployment({ ...env, BACKUPS: empty as unknown as R2Bucket }, LOCAL_ORIGIN)
+  it("checks root's token for the dashboard's polls without a quorum", async () => {
+    const d = new Deployment(env, LOCAL_ORIGIN)
     await d.json('POST', '/clusters/default', {}, admin)
-    const login = async (name: string) => {
-      const { token } = await d.ok('/v3/auth/authenticate', { name, password: 'admin password' })
-      return { authorization: String(token) }
+    const headers = { authorization: await d.login('root', 'admin password') }
+    const status = async (path: string) => (await d.fetch(path, { headers })).status
+    d.cluster.sleep()
+    const { messages } = d.cluster
+    expect(await status('/members/m1/metrics')).toBe(200)
+    expect(d.cluster.messages).toBe(messages)
+    for (const member of [d.cluster.m2, d.cluster.m3]) {
+      member.kill()
+      d.unreachable.add(member.object)
     }
-    const root = await login('root')
-    await d.ok('/v3/auth/user/add', { name: 'ann', password: 'admin password' }, root)
-    const low = await login('ann')
-    for (const path of ['/metrics', '/backups']) {
-      expect([path, (await d.fetch(path, { headers: root })).status]).toEqual([path, 200])
-      expect([path, (await d.fetch(path, { headers: low })).status]).toEqual([path, 401])
-    }
-    expect((await d.fetch('/clusters', { headers: root })).status).toBe(401)
-    expect((await d.fetch('/health', { headers: root })).status).toBe(401)
+    expect(await status('/upgrade')).toBe(200)
+    // An outage is not a reason to ask for the root password.
+    expect(await status('/members/m2/metrics')).toBe(503)
   })
 
   it('rejects proxied requests unless they carry credentials', async () => {

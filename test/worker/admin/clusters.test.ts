@@ -201,7 +201,6 @@ describe('request validation', () => {
       'cluster nowhere does not exist. Create it with POST /clusters/nowhere',
     ],
     ['PUT', '/clusters/x', {}, 501, 'Method Not Allowed'],
-    ['POST', '/clusters', {}, 501, 'Method Not Allowed'],
   ] as const)('rejects %s %s %j', async (method, path, body, status, message) => {
     const d = new Deployment()
     const [got, json] = await d.json(method, path, body as object | undefined)

@@ -176,10 +176,8 @@ test("only the deployment's owner can finalize", async () => {
   for (const cluster of ['/clusters/default', path]) await d.ok(cluster, {}, OWNER)
   deploy(NEW)
   const { token } = await d.ok(`${path}/v3/auth/authenticate`, { name: 'root', password: PASSWORD })
-  for (const headers of [{}, { authorization: String(token) }]) {
+  for (const headers of [{}, { authorization: String(token) }])
     expect((await d.post(`${path}/upgrade/finalize`, {}, headers)).status).toBe(401)
-    expect((await d.fetch(`${path}/upgrade`, { headers })).status).toBe(401)
-  }
   expect(await d.ok(`${path}/upgrade/finalize`, {}, OWNER)).toMatchObject({ format: NEW })
 })
 
