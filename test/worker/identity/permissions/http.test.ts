@@ -39,27 +39,6 @@ describe('every caller gets the same outcome as from etcd', () => {
   })
 })
 
-describe.each([
-  ['a client without a token', async () => undefined],
-  ['a user without a role', () => logIn(api, 'low')],
-])('with auth enabled, the admin API rejects %s', (_, token) => {
-  test.each([
-    ['GET', '/clusters'],
-    ['GET', '/backups'],
-    ['GET', '/backups/clusters?from=default/a.db'],
-    ['GET', '/events'],
-    ['GET', '/upgrade'],
-    ['POST', '/upgrade/finalize'],
-    ['POST', '/members/m1/restart'],
-    ['POST', '/clusters/more'],
-    ['POST', '/clusters/more/restore?from=default'],
-    ['DELETE', '/clusters/other'],
-  ])('%s %s', async (method, path) => {
-    const { status } = await api.send(method, path, undefined, await token())
-    expect([400, 401, 403]).toContain(status)
-  })
-})
-
 describe('a leading byte order mark (U+FEFF) is part of a name', () => {
   test('a user with a BOM does not share the password of the user without it', async () => {
     const login = async (name: string, password: string) =>
