@@ -1,22 +1,9 @@
 /** The dashboard's routes. They are in the URL fragment, so the page works under any base path. */
 import { useEffect, useState } from 'preact/hooks'
 import { hex, type Raw, rawOf } from './keys/raw.ts'
+import { type Route, SIMPLE_PAGES } from './route.ts'
 
-const SIMPLE_PAGES = ['cluster', 'leases', 'access', 'latency', 'operations'] as const
-
-export type Route =
-  | { readonly page: 'overview' | 'unknown' | (typeof SIMPLE_PAGES)[number] }
-  | {
-      readonly page: 'keys'
-      readonly prefix: Raw
-      /** A substring to search for. */
-      readonly query?: string
-      /** Opens the form for a new key. */
-      readonly isCreating?: boolean
-    }
-  | { readonly page: 'key'; readonly key: Raw; readonly revision?: bigint }
-  | { readonly page: 'changes'; readonly prefix: Raw }
-  | { readonly page: 'revision'; readonly revision: bigint }
+export type { Route }
 
 /** Percent-encodes a key byte by byte, except for slashes. */
 function encodeKey(key: Raw): string {

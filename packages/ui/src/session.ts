@@ -1,7 +1,7 @@
 /** The dashboard's session: the cluster, the user, and the keys that the user may read. */
 
 import { type CallOptions, type Client, connect, QuorateError } from '@quorate/client'
-import { Authenticate, Range, RoleGet, UserGet } from '@quorate/client/rpc'
+import { Authenticate, RoleGet, Status, UserGet } from '@quorate/client/rpc'
 import { type Raw, type Span, toRaw } from './keys/raw.ts'
 import { hasReason } from './reason.ts'
 
@@ -19,6 +19,8 @@ export interface Session {
   /** Null if authentication is disabled. */
   readonly user: string | null
   readonly isRoot: boolean
+  /** Whether the deployment requires authentication. Only its root password can create clusters. */
+  readonly isProtected: boolean
   /** The key ranges that the user may read, sorted. */
   readonly readable: readonly Span[]
   /** The key ranges that the user may write, sorted. */
@@ -70,14 +72,14 @@ const KEEP_ALIVE_MS = 100_000
 
 /**
  * Keeps the token alive while the page is visible or an editor is open, because a logout would
- * discard the editor's text. It refreshes the token with a read that does not wake any member.
+ * discard the editor's text. It refreshes the token with a call that does not wake any member.
  * Returns a function that stops the refreshing.
  */
 export function keepAlive({ client }: Session): () => void {
   const use = () => {
     const isWriting = document.querySelector('.editor') !== null
-    if (!document.hidden || isWriting)
-      client.get('\0', { consistency: 'serializable' }).catch(() => {})
+    // The shell's polls report an outage, and an expired token ends the session.
+    if (!document.hidden || isWriting) client.call(Status, {}).catch(() => {})
   }
   const timer = setInterval(use, KEEP_ALIVE_MS)
   return () => clearInterval(timer)
@@ -105,13 +107,13 @@ async function currentRanges(client: Client, user: string, stored: Login['ranges
 async function open({ user, token, ranges: stored }: Login): Promise<Session | null> {
   const probe = connect({ url: clusterURL, session: false, token })
   try {
-    // A serializable read needs no quorum, so the dashboard still opens during an outage.
-    await probe.call(Range, { key: new Uint8Array(1), keys_only: true, serializable: true })
+    // Any user may read the status. It needs no quorum, so the dashboard opens during an outage.
+    await probe.call(Status, {})
   } catch (error) {
     if (needsLogin(error)) return null
-    // A permission error still proves that the user is authenticated.
-    if (!(error instanceof QuorateError && error.code === 'PERMISSION_DENIED')) throw error
+    throw error
   }
+  const version = user === undefined ? null : await fetchOrThrow(`${clusterURL}/version`, undefined)
   const ranges = user === undefined ? null : await currentRanges(probe, user, stored)
   if (user !== undefined)
     sessionStorage.setItem(STORAGE_KEY, JSON.stringify({ user, token, ranges }))
@@ -131,13 +133,14 @@ async function open({ user, token, ranges: stored }: Login): Promise<Session | n
     authorization: token,
     user: user ?? null,
     isRoot: ranges === null,
+    isProtected: version?.headers.has('quorate-auth-required') ?? false,
     readable: ranges?.readable ?? [EVERYTHING],
     writable: ranges?.writable ?? [EVERYTHING],
   }
 }
 
 /** Calls one of Quorate's own HTTP endpoints. Throws a QuorateError on an error status. */
-export async function fetchOrThrow(
+async function fetchOrThrow(
   path: string,
   authorization: string | undefined,
   init: RequestInit = {},
@@ -150,6 +153,13 @@ export async function fetchOrThrow(
   })
   if (response.ok) return response
   throw httpError(response.status, await response.text(), response.headers.get('quorate-reason'))
+}
+
+/** Lists the deployment's clusters. This requires the default cluster's root, or the password. */
+export async function listClusters(
+  authorization: string | undefined,
+): Promise<readonly { readonly name: string; readonly state: string }[]> {
+  return (await (await fetchOrThrow(`${deploymentURL}/clusters`, authorization)).json()).clusters
 }
 
 /** Returns the error for an HTTP status, a JSON body and a reason. */

@@ -67,12 +67,14 @@ function AuthToggle({ session, access: { isEnabled, users } }: PartProps) {
             {isEnabled
               ? 'Clients must log in and have only the permissions granted below.'
               : 'Anyone who can reach the cluster has full access, regardless of the permissions below.'}
+            {session.isProtected &&
+              ' This is required, because the deployment has a root password.'}
             {!isEnabled &&
               !hasRoot &&
               ' To enable it, first add a user named root with the root role.'}
           </span>
         </p>
-        {(isEnabled || hasRoot) && (
+        {(isEnabled || hasRoot) && !session.isProtected && (
           <button type="button" onClick={() => setConfirming(true)}>
             {isEnabled ? 'Disable' : 'Enable'} authentication
           </button>

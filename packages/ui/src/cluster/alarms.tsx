@@ -42,9 +42,13 @@ export function Alarms({ session, cluster, onDone }: AlarmsProps) {
               ? `${nameOf(alarm.memberID)} has reached its storage quota. Writes that add data are rejected, but reads and deletes still work. Delete unused keys, then free up space.`
               : `${alarm.memberID === 0n ? 'The members have different data, and it is unclear which one is correct' : `${nameOf(alarm.memberID)} has different data from the other members`}. Writes are rejected. Take a snapshot, replace the affected member, then disarm the alarm (see docs/guides/operations.md).`}
           </p>
-          <button type="button" onClick={() => setSelected(alarm)}>
-            {alarm.alarm === 'NOSPACE' ? 'Free space and disarm' : 'Disarm'}
-          </button>
+          {session.isRoot ? (
+            <button type="button" onClick={() => setSelected(alarm)}>
+              {alarm.alarm === 'NOSPACE' ? 'Free space and disarm' : 'Disarm'}
+            </button>
+          ) : (
+            <p>Only a user with the root role can disarm the alarm.</p>
+          )}
         </section>
       ))}
       {selected !== null && (

@@ -1,7 +1,14 @@
 /** Lists recent leader changes and their causes. */
 import { useEffect, useState } from 'preact/hooks'
-import { type LeaderChange, readLeaderChanges } from '../operations/events.ts'
+import {
+  joinedNames,
+  type LeaderChange,
+  type Merged,
+  readLeaderChanges,
+} from '../operations/events.ts'
+import { Failure } from '../parts/dialog.tsx'
 import { Card } from '../parts/layout.tsx'
+import { startPolling } from '../parts/polling.ts'
 import { RelativeTime } from '../parts/relative-time.tsx'
 import { Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
@@ -9,6 +16,8 @@ import type { ClusterInfo } from './poll.ts'
 
 /** The maximum number of changes shown. */
 const MAX_CHANGES = 5
+/** The poll interval. Reading events does not wake a member. */
+const POLL_MS = 10_000
 
 export interface LeaderChangesProps {
   readonly session: Session
@@ -16,17 +25,28 @@ export interface LeaderChangesProps {
 }
 
 export function LeaderChanges({ session, cluster }: LeaderChangesProps) {
-  const [changes, setChanges] = useState<readonly LeaderChange[]>([])
-  const names = cluster.members.map(({ name }) => name).join()
-  // Reload only when the leader or the term changes.
-  const leader = `${cluster.leader?.name} ${cluster.leader?.status?.raftTerm}`
+  const [{ items, errors }, setChanges] = useState<Merged<LeaderChange>>({ items: [], errors: [] })
+  const names = joinedNames(cluster.members).join()
+  // Reload at once when the term or a member's state changes.
+  const states = `${cluster.leader?.status?.raftTerm} ${cluster.members.map(({ state }) => state)}`
   useEffect(() => {
-    void readLeaderChanges(session, names.split(',')).then(setChanges)
-  }, [session, names, leader])
+    const poll = async (isStopped: () => boolean) => {
+      const found = await readLeaderChanges(session, names.split(','))
+      if (!isStopped()) setChanges(found)
+    }
+    return startPolling(
+      poll,
+      POLL_MS,
+      (error) => error && setChanges({ items: [], errors: [error] }),
+    )
+  }, [session, names, states])
   return (
     <Card title="Leader changes" isFlush>
+      {errors.map((error) => (
+        <Failure key={error}>{error}</Failure>
+      ))}
       <Table
-        items={changes.slice(0, MAX_CHANGES)}
+        items={items.slice(0, MAX_CHANGES)}
         keyOf={({ at, term }) => `${Number(at)} ${term}`}
         empty="No recent leader changes."
         columns={[

@@ -2,7 +2,7 @@
 import { MemberAdd, MemberPromote, MemberRemove, MoveLeader } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
 import { formatBytes } from '../keys/raw.ts'
-import { ConfirmDialog } from '../parts/dialog.tsx'
+import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { Card } from '../parts/layout.tsx'
 import { type Column, Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
@@ -51,6 +51,7 @@ export function Members({ session, cluster, onDone }: MembersProps) {
             : null
         }
       />
+      {cluster.members.map(({ id, error }) => error && <Failure key={id}>{error}</Failure>)}
       {selected === 'add' && (
         <AddMember session={session} cluster={cluster} onDone={onDone} onClose={close} />
       )}

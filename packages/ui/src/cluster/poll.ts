@@ -36,6 +36,8 @@ export interface MemberInfo {
   readonly latencyMs: number
   /** Null if the member is unreachable or the user may not read metrics. */
   readonly vitals: Vitals | null
+  /** Why the member's status or metrics are missing, or null if no request failed. */
+  readonly error: string | null
 }
 
 export interface ClusterInfo {
@@ -55,6 +57,7 @@ export interface ClusterInfo {
 interface PolledMember {
   readonly client: Client
   vitals: Vitals | null
+  error: string | null
   /** When the metrics were last fetched, from `performance.now()`. */
   readAtMs: number
 }
@@ -74,21 +77,28 @@ async function pollCluster(
     // A joining member has no name yet, so take it from the peer URL.
     const [, urlName = '', region = ''] = PEER_URL.exec(peerURLs[0] ?? '') ?? []
     const name = memberName || urlName
-    const member = polled.get(name) ?? { client: session.member(name), vitals: null, readAtMs: 0 }
+    const member = polled.get(name) ?? {
+      client: session.member(name),
+      vitals: null,
+      error: null,
+      readAtMs: 0,
+    }
     polled.set(name, member)
+    const failed = (what: string) => (error: Error) => {
+      member.error = `Cannot read the ${what} of ${name}: ${error.message}`
+      return null
+    }
     const startedAt = performance.now()
     const isJoining = memberName === ''
     const status = isJoining
       ? null
-      : await member.client.call(Status, {}, options).catch(() => null)
+      : await member.client.call(Status, {}, options).catch(failed('status'))
     const latencyMs = performance.now() - startedAt
     if (status === null) member.vitals = null
-    else if (
-      session.isRoot &&
-      (member.readAtMs === 0 || startedAt - member.readAtMs >= METRICS_POLL_MS)
-    ) {
+    else if (member.vitals === null || startedAt - member.readAtMs >= METRICS_POLL_MS) {
       member.readAtMs = startedAt
-      member.vitals = await readVitals(session, name).catch(() => null)
+      member.error = null
+      if (session.isRoot) member.vitals = await readVitals(session, name).catch(failed('metrics'))
     }
     const isReplica = replicaRegion({ isLearner, peerURLs }) !== null
     return {
@@ -101,6 +111,7 @@ async function pollCluster(
       status,
       latencyMs,
       vitals: member.vitals,
+      error: member.error,
     }
   })
   const results = (await Promise.all(requests)).sort((a, b) => a.name.localeCompare(b.name, 'en'))

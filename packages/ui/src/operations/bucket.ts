@@ -1,6 +1,6 @@
 /** Requests to list, create and restore backups. */
 import { hasReason } from '../reason.ts'
-import { deploymentURL, fetchOrThrow, httpError, type Session } from '../session.ts'
+import { deploymentURL, httpError, listClusters, type Session } from '../session.ts'
 
 export interface Backup {
   readonly key: string
@@ -43,25 +43,16 @@ export async function backUp({ request }: Session): Promise<string> {
   return `Backup created.${deleted}`
 }
 
-/** Whether the current credentials may create clusters and, if so, which names are taken. */
-export type CreateAccess =
-  | { readonly kind: 'allowed'; readonly taken: readonly string[] }
-  /** Creating a cluster requires the deployment's root password. */
-  | { readonly kind: 'owner' }
-
-/** Checks a user's token or the root password. Throws if the user may not create clusters. */
-export async function checkCreateAccess(authorization: string | undefined): Promise<CreateAccess> {
+/** Returns the names that a new cluster cannot have. Throws if the caller may not list clusters. */
+export async function takenNames(authorization: string | undefined): Promise<readonly string[]> {
   try {
-    const response = await fetchOrThrow(`${deploymentURL}/clusters`, authorization)
-    const { clusters } = (await response.json()) as {
-      readonly clusters: readonly { readonly name: string; readonly state: string }[]
-    }
     // An interrupted restore can be resumed under the same name.
-    const complete = clusters.filter(({ state }) => state !== 'creating')
-    return { kind: 'allowed', taken: complete.map(({ name }) => name) }
+    const clusters = await listClusters(authorization)
+    return clusters.filter(({ state }) => state !== 'creating').map(({ name }) => name)
   } catch (error) {
-    if (hasReason(error, 'ownerRequired')) return { kind: 'owner' }
-    if (hasReason(error, 'invalidAuthToken', 'permissionDenied'))
+    if (hasReason(error, 'ownerRequired'))
+      throw new Error('Incorrect root password for this deployment.')
+    if (hasReason(error, 'invalidAuthToken', 'permissionDenied', 'userEmpty'))
       throw new Error(
         'Only root of the default cluster can create clusters. Log in there to restore.',
       )

@@ -1,4 +1,5 @@
 /** Merges the recent events that each member has recorded. */
+import type { MemberInfo } from '../cluster/poll.ts'
 import type { Session } from '../session.ts'
 
 /** The response of `GET …/members/<name>/events`. */
@@ -24,29 +25,40 @@ export interface LeaderChange {
 /** An admin change, with the fields of the audit log: `change`, `user`, `from`, and so on. */
 export type AdminChange = Readonly<Record<string, string>> & { readonly at: Date }
 
-/** Fetches the events of all members, skipping unreachable ones. */
+/** What the members returned, newest first, and an error for each member that did not respond. */
+export interface Merged<T> {
+  readonly items: readonly T[]
+  readonly errors: readonly string[]
+}
+
+/** Returns the members that can have events. A joining member has no data yet. */
+export function joinedNames(members: readonly MemberInfo[]): readonly string[] {
+  return members.filter(({ state }) => state !== 'joining').map(({ name }) => name)
+}
+
 async function fetchEvents({ request }: Session, members: readonly string[]) {
+  const errors: string[] = []
   const requests = members.map(async (name) => {
     try {
       const response = await request(`/members/${name}/events`, {
         signal: AbortSignal.timeout(5000),
       })
       return [{ name, ...((await response.json()) as MemberEvents) }]
-    } catch {
+    } catch (error) {
+      errors.push(`Cannot read the events of ${name}: ${(error as Error).message}`)
       return []
     }
   })
-  return (await Promise.all(requests)).flat()
+  return { events: (await Promise.all(requests)).flat(), errors }
 }
 
-/** Returns the leader changes, newest first. */
 export async function readLeaderChanges(
   session: Session,
   members: readonly string[],
-): Promise<readonly LeaderChange[]> {
-  const events = await fetchEvents(session, members)
+): Promise<Merged<LeaderChange>> {
+  const { events, errors } = await fetchEvents(session, members)
   const all = events.flatMap(({ name, leaders }) => leaders.map((event) => ({ name, ...event })))
-  return all
+  const items = all
     .flatMap(({ name, time, term, reason, member = '' }): readonly LeaderChange[] => {
       const at = new Date(time)
       if (reason === 'placement') return []
@@ -74,19 +86,20 @@ export async function readLeaderChanges(
       return [{ at, term, leader: name, reason: `${member} transferred leadership ${cause}.` }]
     })
     .sort((a, b) => Number(b.at) - Number(a.at))
+  return { items, errors }
 }
 
-/** Returns the admin changes, newest first. */
 export async function readChanges(
   session: Session,
   members: readonly string[],
-): Promise<readonly AdminChange[]> {
+): Promise<Merged<AdminChange>> {
+  const { events, errors } = await fetchEvents(session, members)
   const found = new Map<string, AdminChange>()
-  for (const { changes } of await fetchEvents(session, members))
+  for (const { changes } of events)
     for (const change of changes) {
       // A change that was retried on another member is recorded by both members. List it only once.
       const key = `${change.trace} ${change.change}`
       found.set(key, { ...change, at: new Date(change.time ?? 0) } as AdminChange)
     }
-  return [...found.values()].sort((a, b) => Number(b.at) - Number(a.at))
+  return { items: [...found.values()].sort((a, b) => Number(b.at) - Number(a.at)), errors }
 }

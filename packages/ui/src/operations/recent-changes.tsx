@@ -7,7 +7,7 @@ import { startPolling } from '../parts/polling.ts'
 import { RelativeTime } from '../parts/relative-time.tsx'
 import { Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
-import { type AdminChange, readChanges } from './events.ts'
+import { type AdminChange, joinedNames, readChanges } from './events.ts'
 
 /** The poll interval, in milliseconds. */
 const POLL_MS = 10_000
@@ -23,15 +23,17 @@ export interface RecentChangesProps {
 
 export function RecentChanges({ session, members }: RecentChangesProps) {
   const [changes, setChanges] = useState<readonly AdminChange[] | null>(null)
-  const [error, setError] = useState<string | null>(null)
+  const [errors, setErrors] = useState<readonly string[]>([])
   const [limit, setLimit] = useState(PAGE_SIZE)
-  const names = members.map(({ name }) => name).join()
+  const names = joinedNames(members).join()
   useEffect(() => {
     const poll = async (isStopped: () => boolean) => {
       const found = await readChanges(session, names.split(','))
-      if (!isStopped()) setChanges(found)
+      if (isStopped()) return
+      setChanges(found.items)
+      setErrors(found.errors)
     }
-    return startPolling(poll, POLL_MS, setError)
+    return startPolling(poll, POLL_MS, (error) => error && setErrors([error]))
   }, [session, names])
   return (
     <Card
@@ -39,7 +41,9 @@ export function RecentChanges({ session, members }: RecentChangesProps) {
       description="The last 50 changes per member to users, roles, members, alarms, compaction and clusters. The logs have the full history, including rejected requests."
       isFlush
     >
-      {error !== null && <Failure>{error}</Failure>}
+      {errors.map((error) => (
+        <Failure key={error}>{error}</Failure>
+      ))}
       {changes === null ? (
         <p class="loading">Loading…</p>
       ) : (

@@ -4,14 +4,7 @@ import { formatBytes } from '../keys/raw.ts'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { clusterName, type Session } from '../session.ts'
-import {
-  adminAuthorization,
-  type Backup,
-  type CreateAccess,
-  checkCreateAccess,
-  type Progress,
-  restore,
-} from './bucket.ts'
+import { adminAuthorization, type Backup, type Progress, restore, takenNames } from './bucket.ts'
 
 export interface Restored {
   readonly name: string
@@ -26,7 +19,7 @@ export interface RestoreProps {
 }
 
 export function RestoreDialog({ session, source, onDone, onClose }: RestoreProps) {
-  const [access, setAccess] = useState<CreateAccess | null>(null)
+  const [taken, setTaken] = useState<readonly string[] | null>(null)
   const [error, setError] = useState<string | null>(null)
   const [name, setName] = useState(`${clusterName}-restored`)
   const [password, setPassword] = useState('')
@@ -34,19 +27,16 @@ export function RestoreDialog({ session, source, onDone, onClose }: RestoreProps
   const [progress, setProgress] = useState<Progress | null>(null)
   const [controller] = useState(() => new AbortController())
   useEffect(() => {
-    checkCreateAccess(session.authorization).then(setAccess, (thrown) =>
-      setError(describeError(thrown)),
-    )
+    // A named cluster's root cannot list the clusters, but may know the root password.
+    if (session.isProtected && clusterName !== 'default') setTaken([])
+    else takenNames(session.authorization).then(setTaken, (e) => setError(describeError(e)))
     return () => controller.abort()
   }, [session])
-  const isTaken = access?.kind === 'allowed' && access.taken.includes(name)
+  const isTaken = taken?.includes(name)
   const run = async () => {
-    let { authorization } = session
-    if (access?.kind === 'owner') {
-      authorization = adminAuthorization(password)
-      if ((await checkCreateAccess(authorization)).kind === 'owner')
-        throw new Error('Incorrect root password for this deployment.')
-    }
+    const authorization = session.isProtected ? adminAuthorization(password) : session.authorization
+    // Check the password first. If the upload got a 401, the browser would show its own prompt.
+    if (session.isProtected) await takenNames(authorization)
     const from = source instanceof File ? source : source.key
     const { signal } = controller
     setProgress({ step: 'read', done: 0, total: 0 })
@@ -61,7 +51,7 @@ export function RestoreDialog({ session, source, onDone, onClose }: RestoreProps
     <ConfirmDialog
       title={source instanceof File ? `Restore ${source.name}?` : 'Restore this backup?'}
       action="Restore"
-      isReady={access !== null && !isTaken && /^[a-z\d-]{1,63}$/.test(name)}
+      isReady={taken !== null && !isTaken && /^[a-z\d-]{1,63}$/.test(name)}
       onConfirm={run}
       onClose={onClose}
     >
@@ -82,7 +72,7 @@ export function RestoreDialog({ session, source, onDone, onClose }: RestoreProps
         />
       </label>
       {isTaken && <p role="status">A cluster with this name already exists.</p>}
-      {access?.kind === 'owner' && (
+      {session.isProtected && (
         <label>
           Root password of the deployment (required to create clusters)
           <input

@@ -1,6 +1,7 @@
 /** The start page: health, regions, recent changes and cost. */
 import { Range } from '@quorate/client/rpc'
 import { useEffect, useState } from 'preact/hooks'
+import { covers } from '../changes/scope.ts'
 import { stateLabels, WorldMap } from '../cluster/map.tsx'
 import { type ClusterInfo, useCluster } from '../cluster/poll.ts'
 import { REGIONS } from '../cluster/regions.ts'
@@ -20,7 +21,8 @@ export function Overview({ session }: { readonly session: Session }) {
   const cluster = polls.at(-1)
   const [isEmpty, setEmpty] = useState(false)
   useEffect(() => {
-    // A serializable read does not wake the cluster. A user who may not read every key is denied.
+    if (!covers(session.readable, { prefix: '' })) return
+    // A serializable read does not wake the cluster. If it fails, the banners report the outage.
     const all = { key: new Uint8Array(1), range_end: new Uint8Array(1) }
     session.client.call(Range, { ...all, limit: 1n, keys_only: true, serializable: true }).then(
       ({ kvs }) => setEmpty(kvs.length === 0),

@@ -23,28 +23,30 @@ const DISCONNECTED: Problem = {
 }
 
 /** Checks for an unfinalized upgrade, and repeats the check only until there is none. */
-function useIsUpgrading(session: Session): boolean {
+function useUpgradeProblems(session: Session): readonly Problem[] {
   const [isUpgrading, setUpgrading] = useState(false)
+  const [error, setError] = useState<string | null>(null)
   useEffect(() => {
     if (!session.isRoot) return undefined
     const poll = async () => {
       const upgrade = await (await session.request('/upgrade')).json()
       const isPending = upgrade.target_format > upgrade.format
       setUpgrading(isPending)
+      setError(null)
       if (!isPending) stop()
     }
-    const stop = startPolling(poll, UPGRADE_POLL_MS, () => {})
+    const stop = startPolling(poll, UPGRADE_POLL_MS, setError)
     return stop
   }, [session])
-  return isUpgrading
+  if (isUpgrading) return [UPGRADE]
+  const title = 'Cannot check for an unfinalized upgrade'
+  return error === null ? [] : [{ tone: 'warning', title, advice: error }]
 }
 
 export function Banners({ session }: { readonly session: Session }) {
   const { polls, error } = useCluster()
-  const problems = [
-    ...(error === null ? findProblems(polls) : [DISCONNECTED]),
-    ...(useIsUpgrading(session) ? [UPGRADE] : []),
-  ]
+  const upgrade = useUpgradeProblems(session)
+  const problems = error === null ? [...findProblems(polls), ...upgrade] : [DISCONNECTED]
   return (
     <>
       {problems.map(({ tone, title, advice }) => (

@@ -1,8 +1,11 @@
 import { ChevronsUpDown, Database } from 'lucide'
 import { useEffect, useState } from 'preact/hooks'
+import { describeError } from '../parts/describe-error.ts'
 import { Icon } from '../parts/icon.tsx'
 import { Menu } from '../parts/menu.tsx'
-import { clusterName, deploymentURL, fetchOrThrow, type Session } from '../session.ts'
+import { showToast } from '../parts/toast.tsx'
+import { hasReason } from '../reason.ts'
+import { clusterName, deploymentURL, listClusters, type Session } from '../session.ts'
 
 /**
  * Shows the cluster's name, as a menu if the user may list other clusters. Each cluster has its
@@ -13,12 +16,14 @@ export function Switcher({ session }: { readonly session: Session }) {
   useEffect(() => {
     // A token is valid only for its own cluster, and the default cluster holds the list.
     if (!session.isRoot || (session.user !== null && clusterName !== 'default')) return
-    fetchOrThrow(`${deploymentURL}/clusters`, session.authorization)
-      .then((response) => response.json())
-      .then(({ clusters }: { clusters: readonly { name: string; state: string }[] }) =>
-        setNames(clusters.filter(({ state }) => state === 'ready').map(({ name }) => name)),
-      )
-      .catch(() => {})
+    listClusters(session.authorization).then(
+      (all) => setNames(all.filter(({ state }) => state === 'ready').map(({ name }) => name)),
+      (error) => {
+        // This cluster may be open while the default cluster requires a login.
+        if (!hasReason(error, 'userEmpty'))
+          showToast(`Cannot list the clusters. ${describeError(error)}`, { tone: 'warning' })
+      },
+    )
   }, [session])
   const choices = [...new Set(['default', clusterName, ...names])]
   const current = (
