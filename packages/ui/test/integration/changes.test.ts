@@ -1,16 +1,14 @@
 /** The timeline, rollback and settle progress in a browser. */
 import type { Page, Route } from 'playwright-core'
-import { afterAll, expect, test, vi } from 'vitest'
-import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
-import { connect, op } from '../../../client/src/index.ts'
+import { expect, test, vi } from 'vitest'
+import { op } from '../../../client/src/index.ts'
 import * as rpc from '../../../client/src/rpc.ts'
+import { addUser, deploy } from './deployment.ts'
 import { axeViolations, button, openPage, toastTexts, useBrowser, waitForToast } from './pages.ts'
 
-const { url } = await sharedCluster()
-const q = connect({ url, session: false })
+const { url, q } = await deploy()
 
 useBrowser()
-afterAll(() => q.close())
 
 async function undo(page: Page, revision: bigint): Promise<void> {
   await button(page, `Actions for revision ${revision}`).click()
@@ -56,7 +54,7 @@ test('lists changes live, with diffs, and shows hostile text as text', async () 
 test('a rollback undoes only what its preview showed, and then settles', async () => {
   const { revision } = await q.put('undo/a', 'old')
   await q.put('undo/a', 'new')
-  const page = await openPage(`${url}/ui#/changes/undo/`)
+  const page = await openPage(`${url}/ui#/changes/undo/`, { errors: ['rollbackConflict'] })
   await button(page, `Actions for revision ${revision}`).click()
   await page.getByRole('menuitem', { name: 'Restore undo/ to this revision' }).click()
   await page.getByText('Preview: 1 to update', { exact: true }).waitFor()
@@ -199,33 +197,13 @@ test('explains compacted and future revisions', async () => {
   await page.getByText('This revision does not exist yet').waitFor()
 })
 
-// This test enables authentication, so it must be the last one.
 test('shows a user only the readable changes, and only the permitted rollbacks', async () => {
-  const [name, password] = [`<b>root</b>\u202e${'x'.repeat(100)}`, 'password']
-  const bytes = (text: string) => new TextEncoder().encode(text)
-  for (const [user, role] of [
-    ['root', 'root'],
-    [name, 'team'],
-  ] as const) {
-    await q.call(rpc.UserAdd, { name: user, password })
-    await q.call(rpc.RoleAdd, { name: role })
-    await q.call(rpc.UserGrantRole, { user, role })
-  }
-  for (const [folder, permType] of [
-    ['mine', 'READWRITE'],
-    ['shared', 'READ'],
-  ] as const) {
-    const perm = { permType, key: bytes(`${folder}/`), range_end: bytes(`${folder}0`) }
-    await q.call(rpc.RoleGrantPermission, { name: 'team', perm })
-  }
+  const user = `<b>root</b>\u202e${'x'.repeat(100)}`
+  await addUser(q, user, { mine: 'READWRITE', shared: 'READ' })
   const mine = await q.put('mine/a', '1')
   const mixed = await q.txn().then(op.put('shared/a', '1'), op.put('secret/a', '1')).commit()
   const secret = await q.put('secret/b', '1')
-  await q.call(rpc.AuthEnable, {})
-  const page = await openPage(`${url}/ui#/changes/`)
-  await page.getByLabel('Username').fill(name)
-  await page.getByLabel('Password').fill(password)
-  await button(page, 'Log in').click()
+  const page = await openPage(`${url}/ui#/changes/`, { user })
   await page.getByRole('link', { name: 'shared/a' }).waitFor()
   expect(await page.getByText('secret/').count()).toBe(0)
   expect(await button(page, `Actions for revision ${mixed.revision}`).count()).toBe(0)

@@ -1,36 +1,39 @@
-/** The dashboard in a browser, as `npm start` serves it. keys.test.ts covers the Keys view. */
+/** The dashboard in a browser, as `quorate deploy` sets it up. keys.test.ts covers the Keys view. */
 import { statSync } from 'node:fs'
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { type Client, connect } from '../../../client/src/index.ts'
+import type { Page } from 'playwright-core'
+import { expect, onTestFinished, test } from 'vitest'
+import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
+import { connect } from '../../../client/src/index.ts'
 import {
   Alarm,
+  LeaseGrant,
   RoleAdd,
   RoleGrantPermission,
   UserAdd,
   UserGrantRole,
+  UserList,
 } from '../../../client/src/rpc.ts'
-import { type Server, startQuorate } from '../../../client/test/integration/servers.ts'
+import type { Route } from '../../src/route.ts'
+import { addUser, createCluster, deploy, OWNER, REPLICA, ROOT_PASSWORD } from './deployment.ts'
 import {
   axeViolations,
   button,
   fastForwardUntil,
   key,
+  logIn,
   openPage,
   type PageOptions,
   useBrowser,
+  value,
+  waitForToast,
 } from './pages.ts'
 
-let server: Server
-let url: string
-let q: Client
+const { url, q } = await deploy()
+const staging = await createCluster(url, 'staging')
 
 useBrowser()
-beforeAll(async () => {
-  server = await startQuorate()
-  url = server.url
-  q = connect({ url, session: false })
-})
-afterAll(() => server?.stop())
+
+const ROOT = { username: 'root', password: ROOT_PASSWORD }
 
 const open = (path = '/ui#/keys/', options?: PageOptions) => openPage(url + path, options)
 
@@ -46,15 +49,16 @@ test('allows only its own scripts and styles, and cannot be framed', async () =>
 })
 
 test('serves interactive documentation of the HTTP API', async () => {
-  await q.put('flags/dark', 'on')
-  const page = await open('/docs')
+  const { url } = await sharedCluster()
+  await connect({ url, session: false }).put('flags/dark', 'on')
+  const page = await openPage(`${url}/docs`)
   await page.getByRole('searchbox').fill('get keys')
   await page.getByRole('link', { name: 'Get keys' }).click()
   await button(page, 'Send').click()
   await page.getByRole('heading', { name: 'Response 200' }).waitFor()
   // The example request reads the prefix flags/, and the page decodes base64 values as text.
   await page.getByText('kvs[0].value on').waitFor()
-  expect(await axeViolations(page)).toEqual([])
+  await checkLooks(page, 'docs')
 })
 
 test('shows the members, transfers leadership, compacts and saves a snapshot', async () => {
@@ -79,6 +83,8 @@ test('shows the members, transfers leadership, compacts and saves a snapshot', a
   await expect(q.get('limit', { revision })).rejects.toThrow('has been compacted')
   await page.getByRole('heading', { name: 'Recent admin changes' }).waitFor()
   await page.getByText(`move leader target ${name}`).waitFor()
+  await button(page, 'Defragment').click()
+  await page.getByText('Done. Compacted data has been removed').waitFor()
 
   const [download] = await Promise.all([
     page.waitForEvent('download'),
@@ -90,7 +96,7 @@ test('shows the members, transfers leadership, compacts and saves a snapshot', a
 
 test('creates a backup, and restores new clusters from a backup and from a file', async () => {
   await q.put('kept', 'as it was')
-  const page = await open('/ui#/operations')
+  const page = await open('/ui#/operations', { errors: ['ownerRequired'] })
   await page.getByText('No backups of default yet.').waitFor()
   await button(page, 'Back up').click()
   await page.getByText('Backup created.').waitFor()
@@ -100,14 +106,20 @@ test('creates a backup, and restores new clusters from a backup and from a file'
     await page.getByLabel('New cluster name').fill('default')
     await page.getByText('A cluster with this name already exists.').waitFor()
     await page.getByLabel('New cluster name').fill(name)
-    await page.getByRole('dialog').getByRole('button', { name: 'Restore' }).click()
+    const submit = async (password: string) => {
+      await page.getByLabel('Root password').fill(password)
+      await page.getByRole('dialog').getByRole('button', { name: 'Restore' }).click()
+    }
+    await submit('wrong')
+    await page.getByText('Incorrect root password for this deployment.').waitFor()
+    await submit(ROOT_PASSWORD)
     await page.getByText(`Restored cluster ${name} at revision`).waitFor()
-    const restored = connect({ url: `${url}/clusters/${name}`, session: false })
+    const restored = connect({ url, cluster: name, session: false, ...ROOT })
     expect(await restored.get('kept').text()).toBe('as it was')
   }
   await page.getByRole('button', { name: /^Restore the backup at revision/ }).click()
   await restoreAs('again')
-  const file = await fetch(`${url}/clusters/again/snapshot`)
+  const file = await fetch(`${url}/clusters/again/snapshot`, { headers: OWNER })
   const buffer = Buffer.from(await file.arrayBuffer())
   await page
     .getByLabel('Restore from file')
@@ -116,27 +128,70 @@ test('creates a backup, and restores new clusters from a backup and from a file'
   expect(await axeViolations(page)).toEqual([])
 })
 
-test('switches clusters, and shows the first step in an empty one', async () => {
-  await fetch(`${url}/clusters/fresh`, { method: 'POST' })
-  const page = await open('/ui')
+test('root switches clusters after a reload, and sees the first step in an empty one', async () => {
+  const page = await open('/ui', { user: null, errors: ['userEmpty'] })
+  await logIn(page, 'root')
+  await button(page, 'Switch cluster: default').waitFor()
+  await page.reload()
   await button(page, 'Switch cluster: default').click()
-  await page.getByRole('menuitemradio', { name: 'fresh' }).click()
+  await page.getByRole('menuitemradio', { name: 'staging' }).click()
+  await page.getByText('Cluster staging').waitFor()
+  await logIn(page, 'root')
   await page.getByText('This cluster has no keys yet').waitFor()
-  await page.getByText('Healthy').waitFor()
   await page.getByRole('link', { name: 'Create a key' }).click()
   await page.locator('.editor').waitFor()
+  await button(page, 'Switch cluster: staging').click()
+  await page.getByRole('menuitemradio', { name: 'default' }).click()
+  await button(page, 'Switch cluster: default').waitFor()
+  const stored = await page.evaluate<string>('JSON.stringify([sessionStorage, localStorage])')
+  expect(stored).not.toContain(ROOT_PASSWORD)
+  expect(stored).not.toContain(OWNER.authorization.slice('Basic '.length))
+  expect(await page.context().cookies()).toEqual([])
 })
 
-test('shows banners for an alarm and an unfinalized upgrade', async () => {
+test.each(['', '/clusters/staging'])(
+  'shows root a banner for an unfinalized upgrade at %s/ui',
+  async (base) => {
+    // Only the format is made up. The server decides whether root may read it.
+    const prepare = (page: Page) =>
+      page.route('**/upgrade', async (route) => {
+        const response = await route.fetch()
+        const json = await response.json()
+        await route.fulfill({ response, json: { ...json, target_format: json.format + 1 } })
+      })
+    const page = await open(`${base}/ui#/access`, { prepare })
+    await page.getByText('The upgrade is not finalized').waitFor()
+  },
+)
+
+test('reports each background request that fails', async () => {
+  const json = { message: 'made up' }
+  const prepare = (page: Page) =>
+    page.route(/\/(?:clusters|upgrade|m2\/metrics|m2\/events)$/, (route) =>
+      route.fulfill({ status: 500, json }),
+    )
+  const page = await open('/ui#/cluster', { prepare })
+  await waitForToast(page, 'Cannot list the clusters. made up')
+  await page.getByText('Cannot check for an unfinalized upgrade. made up').waitFor()
+  await page.getByText('Cannot read the metrics of m2: made up').waitFor()
+  await page.getByText('Cannot read the events of m2: made up').waitFor()
+  await page.getByRole('link', { name: 'Operations' }).click()
+  await page.getByRole('region', { name: 'Recent admin' }).getByText('events of m2').waitFor()
+})
+
+test('shows everyone the NOSPACE alarm, and lets root free space and disarm it', async () => {
   const alarm = { memberID: 1n, alarm: 'NOSPACE' } as const
   await q.call(Alarm, { action: 'ACTIVATE', ...alarm })
   onTestFinished(async () => void (await q.call(Alarm, { action: 'DEACTIVATE', ...alarm })))
-  const json = { format: 1, target_format: 2 }
-  const page = await open('/ui#/leases', {
-    prepare: (page) => page.route('**/upgrade', (route) => route.fulfill({ json })),
-  })
-  await page.getByText('The NOSPACE alarm is raised').waitFor()
-  await page.getByText('The upgrade is not finalized').waitFor()
+  const app = await open('/ui#/cluster', { user: 'app' })
+  await app.getByText('The NOSPACE alarm is raised').waitFor()
+  await app.getByText('The database is full').waitFor()
+  expect(await button(app, 'Free space and disarm').count()).toBe(0)
+  const root = await open('/ui#/cluster', { errors: ['compacted'] })
+  await button(root, 'Free space and disarm').click()
+  await button(root, 'Confirm').click()
+  await root.getByRole('dialog').waitFor({ state: 'detached' })
+  expect((await q.call(Alarm, { action: 'GET' })).alarms).toEqual([])
 })
 
 test('explains how to create a backup bucket if there is none', async () => {
@@ -208,30 +263,108 @@ const OVERFLOWING = `[...document.querySelectorAll('html, .card, .wide, .pin, bu
     (element.matches('html, .wide:has(.records)') && element.scrollWidth > element.clientWidth + 1))
   .map((element) => element.outerHTML.slice(0, 100))`
 
-test.each([
-  ['/ui#/', 'A first key'],
-  ['/ui#/keys/looks/', 'limits'],
-  ['/ui#/key/looks/limits', 'memory'],
-  ['/ui#/changes/looks/', 'A first key'],
-  ['/ui#/cluster', 'Leader changes'],
-  ['/ui#/operations', 'Back up now'],
-  ['/ui#/leases', 'Active leases'],
-  ['/ui#/access', 'No users yet.'],
-  ['/ui#/latency', 'Latency from this browser'],
-  ['/docs', 'Select an endpoint'],
-])('%s passes axe in both themes, and fits on a phone', async (path, text) => {
-  await q.put('looks/limits', '{"cpu":2,"memory":512}', { message: 'A first key' })
-  const page = await open(path)
-  await page.getByText(text).first().waitFor()
+/** Each kind of user, with the cluster that it logs in to. */
+const VISITORS = [
+  { title: 'root', user: 'root', isRoot: true, cluster: { url, q } },
+  { title: "a cluster's admin", user: 'admin', isRoot: true, cluster: staging },
+  { title: 'the app user', user: 'app', isRoot: false, cluster: { url, q } },
+  { title: 'a user who reads one folder', user: 'viewer', isRoot: false, cluster: { url, q } },
+]
+
+interface Visit {
+  readonly page: Page
+  readonly user: string
+  readonly isRoot: boolean
+}
+
+const shows = (page: Page, text: string | RegExp) =>
+  page.getByRole('main').getByText(text).first().waitFor()
+
+/** The address and the check of every page. A page without a row is a type error. */
+const PAGES: Record<
+  Route['page'],
+  readonly [hash: string, check: (visit: Visit) => Promise<void>]
+> = {
+  overview: [
+    '',
+    async ({ page, isRoot }) => {
+      for (const text of ['Healthy', 'Read replica', 'A first key']) await shows(page, text)
+      await page.getByRole('list', { name: 'Members on the map' }).getByText(REPLICA).waitFor()
+      if (isRoot) await shows(page, 'Estimated cost')
+    },
+  ],
+  keys: ['keys/looks/', ({ page }) => page.getByRole('row', { name: /^limits .* root/ }).waitFor()],
+  key: ['key/looks/limits', ({ page }) => value(page, '"memory": 512').waitFor()],
+  changes: ['changes/looks/', ({ page }) => shows(page, 'A first key')],
+  revision: ['revision/$revision', ({ page }) => shows(page, '"memory": 512')],
+  cluster: [
+    'cluster',
+    async ({ page, isRoot }) => {
+      await page.getByRole('row', { name: new RegExp(`^${REPLICA} oc replica`) }).waitFor()
+      await shows(page, '3 of 3')
+      if (isRoot) for (const text of ['RTT from leader', 'Leader changes']) await shows(page, text)
+      expect(await button(page, 'Add member').count()).toBe(isRoot ? 1 : 0)
+    },
+  ],
+  leases: ['leases', ({ page }) => page.getByRole('cell', { name: 'looks/leased' }).waitFor()],
+  access: [
+    'access',
+    async ({ page, user, isRoot }) => {
+      await page.getByRole('rowheader', { name: user }).first().waitFor()
+      expect(await button(page, 'Add user').count()).toBe(isRoot ? 1 : 0)
+      // With a root password, that would lock everyone out.
+      expect(await button(page, 'Disable authentication').count()).toBe(0)
+    },
+  ],
+  latency: ['latency', ({ page }) => button(page, 'Measure').waitFor()],
+  operations: [
+    'operations',
+    async ({ page, user, isRoot }) => {
+      if (!isRoot) return shows(page, 'This page requires the root role.')
+      await shows(page, 'Back up now')
+      await shows(page, user === 'root' ? 'viewer' : 'user grant role')
+    },
+  ],
+  unknown: ['missing', ({ page }) => shows(page, 'Page not found')],
+}
+
+test.each(VISITORS)(
+  'every page works for $title',
+  async ({ user, isRoot, cluster: { url, q } }) => {
+    if (!(await q.call(UserList, {})).users.includes('viewer')) {
+      await addUser(q, 'viewer', { looks: 'READ' })
+      await addUser(q, 'admin')
+      await q.call(UserGrantRole, { user: 'admin', role: 'root' })
+      await q.put('looks/leased', '', { lease: (await q.call(LeaseGrant, { TTL: 3600n })).ID })
+    }
+    await q.delete('looks/limits')
+    const message = 'A first key'
+    const { revision } = await q.put('looks/limits', '{"cpu":2,"memory":512}', { message })
+    const page = await openPage(`${url}/ui`, { user })
+    for (const [name, [hash, check]] of Object.entries(PAGES)) {
+      await page.goto(`${url}/ui#/${hash.replace('$revision', String(revision))}`)
+      await check({ page, user, isRoot })
+      await expect
+        .poll(() => page.getByRole('alert').allTextContents(), { message: name })
+        .toEqual([])
+      if (user === 'root') await checkLooks(page, name)
+    }
+  },
+)
+
+/** Checks that a page passes axe in both themes, and fits on a phone. */
+async function checkLooks(page: Page, name: string): Promise<void> {
   const background = () => page.evaluate('getComputedStyle(document.body).backgroundColor')
   const light = await background()
-  expect(await axeViolations(page)).toEqual([])
+  expect(await axeViolations(page), name).toEqual([])
   await page.emulateMedia({ colorScheme: 'dark' })
   await page.setViewportSize({ width: 390, height: 800 })
   expect(await background()).not.toBe(light)
-  expect(await axeViolations(page)).toEqual([])
-  await expect.poll(() => page.evaluate(OVERFLOWING)).toEqual([])
-})
+  expect(await axeViolations(page), name).toEqual([])
+  await expect.poll(() => page.evaluate(OVERFLOWING), { message: name }).toEqual([])
+  await page.emulateMedia({ colorScheme: 'light' })
+  await page.setViewportSize({ width: 1280, height: 720 })
+}
 
 test('has an accessible editor, and dialogs that return the focus', async () => {
   await q.put('a', '{}')
@@ -273,13 +406,15 @@ const BACKGROUND_TAB = `
     return sent
   }`
 
-test('logs a user in with a password, and shows only the keys that the user can read', async () => {
+test('enables authentication in an open cluster, and shows a user only the readable keys', async () => {
+  const { url } = await sharedCluster()
+  const q = connect({ url, session: false })
   await q.put('secret/a', 'a')
   await q.put('public/b', 'b')
   await q.call(UserAdd, { name: 'root', password: 'root-password' })
   await q.call(UserGrantRole, { user: 'root', role: 'root' })
   await q.call(UserAdd, { name: 'bob', password: 'bob-password' })
-  const page = await open('/ui#/access')
+  const page = await openPage(`${url}/ui#/access`, { errors: ['userEmpty', 'authFailed'] })
   const dialog = page.getByRole('dialog')
   await button(page, 'Add role').click()
   await dialog.getByLabel('Name').fill('reader')
@@ -305,12 +440,9 @@ test('logs a user in with a password, and shows only the keys that the user can 
   const urls: string[] = []
   page.on('request', (request) => urls.push(request.url()))
   page.on('websocket', (socket) => urls.push(socket.url()))
-  await page.getByLabel('Username', { exact: true }).fill('ann')
-  await page.getByLabel('Password').fill('wrong')
-  await button(page, 'Log in').click()
+  await logIn(page, 'ann', 'wrong')
   await page.getByText('Incorrect username or password.').waitFor()
-  await page.getByLabel('Password').fill('ann-password')
-  await button(page, 'Log in').click()
+  await logIn(page, 'ann', 'ann-password')
   await page.getByRole('link', { name: 'Keys' }).click()
   await key(page, 'public/').waitFor()
   expect(await key(page, 'secret/').count()).toBe(0)
@@ -335,9 +467,7 @@ test('logs a user in with a password, and shows only the keys that the user can 
   await button(page, 'Log out').click()
   await page.getByLabel('Password').waitFor()
   expect(await page.evaluate('sessionStorage.length')).toBe(0)
-  await page.getByLabel('Username', { exact: true }).fill('bob')
-  await page.getByLabel('Password').fill('bob-password')
-  await button(page, 'Log in').click()
+  await logIn(page, 'bob', 'bob-password')
   await page.getByRole('link', { name: 'Keys' }).click()
   await page.getByText('You do not have permission to read any keys.').waitFor()
 })

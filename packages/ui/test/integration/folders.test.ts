@@ -1,17 +1,13 @@
 /** The key table with slow reads, large values and restricted users, and the form for new keys. */
 import type { Page, Request } from 'playwright-core'
-import { afterAll, expect, test } from 'vitest'
-import { bytes } from '../../../../test/harness/encoding.ts'
-import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
-import { connect } from '../../../client/src/index.ts'
+import { expect, test } from 'vitest'
 import * as rpc from '../../../client/src/rpc.ts'
-import { axeViolations, button, key, openPage, useBrowser, value } from './pages.ts'
+import { addUser, deploy } from './deployment.ts'
+import { axeViolations, button, key, logIn, openPage, useBrowser, value } from './pages.ts'
 
-const { url } = await sharedCluster()
-const q = connect({ url, session: false })
+const { url, q } = await deploy()
 
 useBrowser()
-afterAll(() => q.close())
 
 test('marks keys as stale until a linearizable read succeeds', async () => {
   await q.put('stale/flag', 'true')
@@ -112,32 +108,9 @@ test('keeps the draft of a new key, validates YAML, and detects an existing key'
 })
 
 test('offers only permitted actions, and keeps a draft when the login expires', async () => {
-  const { url } = await sharedCluster()
-  const open = connect({ url, session: false })
-  for (const name of ['a/flag', 'b/hidden', 'c/flag']) await open.put(name, 'true')
-  await open.call(rpc.RoleAdd, { name: 'mixed' })
-  for (const [folder, permType] of [
-    ['a', 'READ'],
-    ['c', 'READWRITE'],
-  ] as const) {
-    const perm = { permType, key: bytes(`${folder}/`), range_end: bytes(`${folder}0`) }
-    await open.call(rpc.RoleGrantPermission, { name: 'mixed', perm })
-  }
-  for (const [user, role] of [
-    ['root', 'root'],
-    ['ann', 'mixed'],
-  ]) {
-    await open.call(rpc.UserAdd, { name: user, password: 'old' })
-    await open.call(rpc.UserGrantRole, { user, role })
-  }
-  await open.call(rpc.AuthEnable, {})
-  const page = await openPage(`${url}/ui#/keys/`)
-  const logIn = async (password: string) => {
-    await page.getByLabel('Username', { exact: true }).fill('ann')
-    await page.getByLabel('Password', { exact: true }).fill(password)
-    await button(page, 'Log in').click()
-  }
-  await logIn('old')
+  for (const name of ['a/flag', 'b/hidden', 'c/flag']) await q.put(name, 'true')
+  await addUser(q, 'ann', { a: 'READ', c: 'READWRITE' })
+  const page = await openPage(`${url}/ui#/keys/`, { user: 'ann', errors: ['invalidAuthToken'] })
   await page.getByRole('switch', { name: 'a/flag', disabled: true }).waitFor()
   await page.getByRole('switch', { name: 'c/flag', disabled: false }).click()
   await page.getByRole('row', { name: /^c\/ ?flag .* ann$/ }).waitFor()
@@ -154,11 +127,9 @@ test('offers only permitted actions, and keeps a draft when the login expires', 
   await button(page, 'Edit').click()
   await page.getByLabel('Value as text').fill('draft')
   // A new password revokes the user's tokens. The page notices at its next call.
-  const { token } = await open.call(rpc.Authenticate, { name: 'root', password: 'old' })
-  const root = connect({ url, session: false, token })
-  await root.call(rpc.UserChangePassword, { name: 'ann', password: 'new' })
+  await q.call(rpc.UserChangePassword, { name: 'ann', password: 'new' })
   await page.goto(`${url}/ui#/keys/c/`)
-  await logIn('new')
+  await logIn(page, 'ann', 'new')
   await key(page, 'flag').click()
   await button(page, 'Save').click()
   await value(page, 'draft').waitFor()

@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs'
 import { create, toBinary } from '@bufbuild/protobuf'
 import { FieldDescriptorProto_Type, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
 import type { Page, WebSocketRoute } from 'playwright-core'
-import { beforeAll, expect, onTestFinished, test } from 'vitest'
-import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
-import { type Client, connect, op } from '../../../client/src/index.ts'
+import { expect, onTestFinished, test } from 'vitest'
+import { op } from '../../../client/src/index.ts'
 import { Compact, LeaseGrant, LeaseRevoke } from '../../../client/src/rpc.ts'
+import { deploy } from './deployment.ts'
 import {
   axeViolations,
   button,
@@ -19,14 +19,9 @@ import {
   waitForToast,
 } from './pages.ts'
 
-let url: string
-let q: Client
+const { url, q } = await deploy()
 
 useBrowser()
-beforeAll(async () => {
-  ;({ url } = await sharedCluster())
-  q = connect({ url, session: false })
-})
 
 const open = (route = 'keys/', options?: PageOptions) => openPage(`${url}/ui#/${route}`, options)
 
@@ -260,15 +255,15 @@ test('catches up if the changes that it missed have been compacted', async () =>
   expect(await key(page, 'gone').count()).toBe(0)
 })
 
-test('does not report authentication as enabled if the cluster was unreachable', async () => {
+test('does not guess the state of authentication if the cluster was unreachable', async () => {
   const { page, cut, heal } = await openCuttable()
   await page.getByText(/in this folder$/).waitFor()
   await cut()
   await page.getByRole('link', { name: 'Access' }).click()
   await fastForwardUntil(page.getByText(UNREACHABLE), CALL_TIMEOUT_MS)
+  expect(await page.getByText(/^Authentication is/).count()).toBe(0)
   heal()
-  await fastForwardUntil(page.getByText(/^Authentication is/), RETRY_MS)
-  expect(await page.getByText(/^Authentication is disabled/).count()).toBe(1)
+  await fastForwardUntil(page.getByText(/^Authentication is enabled/), RETRY_MS)
 })
 
 test('accepts no input while a save is in progress', async () => {

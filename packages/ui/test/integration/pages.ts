@@ -2,7 +2,12 @@
 import axe, { type AxeResults } from 'axe-core'
 import type { Browser, BrowserContext, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, onTestFinished, vi } from 'vitest'
+import type { Reason } from '../../../../src/errors.ts'
 import { launchBrowser } from '../../../../test/harness/browser.ts'
+import { connect } from '../../../client/src/index.ts'
+import { Authenticate } from '../../../client/src/rpc.ts'
+import { quorate } from '../../../grpc/src/generated/session.js'
+import { isProtected, passwordOf } from './deployment.ts'
 
 /** How long to wait for an element. Only a failing test waits this long. */
 const TIMEOUT_MS = 90_000
@@ -13,6 +18,9 @@ const RECORD_TOASTS = `
   new MutationObserver(() => {
     for (const toast of document.querySelectorAll('.toast')) toastTexts.add(toast.textContent)
   }).observe(document, { subtree: true, childList: true, characterData: true })`
+
+/** A busy machine causes these errors. The page retries, and the test still checks the result. */
+const TRANSIENT_ERRORS = ['canceled', 'timeout', 'deadlineExceeded', 'catchingUp', 'leaderChanged']
 
 let browser: Browser
 let shared: BrowserContext
@@ -32,10 +40,18 @@ export interface PageOptions {
   readonly clock?: boolean
   /** Runs before the page loads, for example to intercept its requests. */
   readonly prepare?: (page: Page) => Promise<unknown>
+  /** The user who is logged in, or null for none. Defaults to root if there is a root password. */
+  readonly user?: string | null
+  /** The reasons of the error responses that the test expects (docs/reference/errors.md). */
+  readonly errors?: readonly Reason[]
 }
 
-/** Opens a page. The test fails if the page throws, violates its CSP, or contacts another host. */
-export async function openPage(url: string, { clock, prepare }: PageOptions = {}): Promise<Page> {
+/**
+ * Opens a page. The test fails if the page throws, logs an error, contacts another host, or
+ * receives an error response that the test neither expects nor made up.
+ */
+export async function openPage(url: string, options: PageOptions = {}): Promise<Page> {
+  const { clock, prepare, user = isProtected(url) ? 'root' : null, errors = [] } = options
   // A clock applies to a whole context.
   const page = await (clock ? browser : shared).newPage()
   page.setDefaultTimeout(TIMEOUT_MS)
@@ -43,7 +59,12 @@ export async function openPage(url: string, { clock, prepare }: PageOptions = {}
   const problems: string[] = []
   page.on('pageerror', (error) => problems.push(error.message))
   page.on('console', (message) => {
-    if (/Content.Security.Policy|TrustedHTML/i.test(message.text())) problems.push(message.text())
+    // The browser also logs each failed request, but without the reason.
+    if (message.type() === 'error' && !message.text().startsWith('Failed to load resource'))
+      problems.push(message.text())
+  })
+  onErrorResponse(page, (reason, details) => {
+    if (![...TRANSIENT_ERRORS, ...errors].includes(reason)) problems.push(`${reason}: ${details}`)
   })
   const { host } = new URL(url)
   page.on('request', (request) => {
@@ -55,9 +76,45 @@ export async function openPage(url: string, { clock, prepare }: PageOptions = {}
     expect(problems).toEqual([])
   })
   if (clock) await page.clock.install()
+  if (user !== null) await storeLogin(page, url, user)
   await prepare?.(page)
   await page.goto(url)
   return page
+}
+
+/** Reports the server's error responses, both over HTTP and within a session. */
+function onErrorResponse(page: Page, report: (reason: string, details: string) => void): void {
+  page.on('response', (response) => {
+    const headers = response.headers()
+    // A response without a trace ID comes from the test's own route.
+    if (response.status() >= 400 && 'quorate-trace-id' in headers)
+      report(headers['quorate-reason'] ?? '', `${response.status()} ${response.url()}`)
+  })
+  page.on('websocket', (socket) => {
+    if (!socket.url().includes('/v3/session')) return
+    socket.on('framereceived', ({ payload }) => {
+      if (typeof payload === 'string') return
+      for (const { code, reason, text } of quorate.session.ServerMessage.decode(payload).responses)
+        if (code) report(reason ?? '', `${text} in a session`)
+    })
+  })
+}
+
+/** Gives the page the state that the login form leaves behind, which is faster than the form. */
+async function storeLogin(page: Page, url: string, user: string): Promise<void> {
+  const cluster = url.replace(/\/(?:ui|docs)(?:#.*)?$/, '')
+  const client = connect({ url: cluster, session: false })
+  const { token } = await client.call(Authenticate, { name: user, password: passwordOf(user) })
+  const item = JSON.stringify([`quorate ${cluster}`, JSON.stringify({ user, token })])
+  // The window's name survives a reload, so the script does not undo a logout.
+  await page.addInitScript(`if (name === '') sessionStorage.setItem(...${item}); name = 'used'`)
+}
+
+/** Fills in the login form. A page that shows it has received the error `userEmpty`. */
+export async function logIn(page: Page, user: string, password = passwordOf(user)): Promise<void> {
+  await page.getByLabel('Username', { exact: true }).fill(user)
+  await page.getByLabel('Password', { exact: true }).fill(password)
+  await button(page, 'Log in').click()
 }
 
 /**

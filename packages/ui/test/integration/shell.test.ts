@@ -2,29 +2,21 @@
 import { once } from 'node:events'
 import { request } from 'node:http'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { parseVitals } from '../../../../src/base/vitals.ts'
 import { SAFE_MODE } from '../../../../src/errors.ts'
-import { start, temporaryDir, waitForUrl } from '../../../../test/harness/processes.ts'
-import { type Client, connect } from '../../../client/src/index.ts'
 import * as rpc from '../../../client/src/rpc.ts'
-import { axeViolations, button, openPage, useBrowser } from './pages.ts'
+import { addUser, deploy, OWNER, REPLICA } from './deployment.ts'
+import { axeViolations, button, fastForwardUntil, logIn, openPage, useBrowser } from './pages.ts'
 
-const MEMBERS = ['m1', 'm2', 'm3']
-const dir = temporaryDir(afterAll)
-let url: string
-let q: Client
+const MEMBERS = ['m1', 'm2', 'm3', REPLICA]
+const { url, q, runDir } = await deploy('--separate')
+await q.put('flags/dark', 'true', { message: 'Launch dark mode' })
 
 useBrowser()
-beforeAll(async () => {
-  const options = ['--port', '0', '--data-dir', dir, '--separate']
-  url = await waitForUrl(start(options, { direct: true }))
-  q = connect({ url, session: false })
-  await q.put('flags/dark', 'true', { message: 'Launch dark mode' })
-})
 
 async function killMember(name: string): Promise<void> {
-  const call = request({ socketPath: join(dir, 'run/faults.sock'), method: 'POST' })
+  const call = request({ socketPath: join(runDir, 'faults.sock'), method: 'POST' })
   const [response] = await once(call.end(`k ${name}`), 'response')
   expect(response.resume().statusCode).toBe(200)
 }
@@ -32,16 +24,18 @@ async function killMember(name: string): Promise<void> {
 test('lets the cluster fall asleep, and does not wake it', async () => {
   const readVitals = () =>
     Promise.all(
-      MEMBERS.map(async (name) =>
-        parseVitals(await (await fetch(`${url}/members/${name}/metrics`)).text(), name),
-      ),
+      MEMBERS.map(async (name) => {
+        const response = await fetch(`${url}/members/${name}/metrics`, { headers: OWNER })
+        return parseVitals(await response.text(), name)
+      }),
     )
   const isAsleep = async () => (await readVitals()).every(({ isAwake }) => !isAwake)
-  const overview = await openPage(`${url}/ui`)
-  await overview.getByText('Launch dark mode').waitFor()
+  const page = await openPage(`${url}/ui`)
+  await page.getByText('Launch dark mode').waitFor()
   await expect.poll(isAsleep, { timeout: 90_000, interval: 500 }).toBe(true)
-  // A second page repeats the requests that the shell makes only once.
-  const page = await openPage(`${url}/ui#/cluster`)
+  await page.getByRole('link', { name: 'Cluster' }).click()
+  // A reload repeats the requests that the shell makes only once.
+  await page.reload()
   await page.getByText('leader, asleep').waitFor()
   await page.waitForResponse('**/m3/v3/maintenance/status')
   expect(await isAsleep()).toBe(true)
@@ -77,7 +71,7 @@ test('offers a reload if a deploy has removed the code of a page', async () => {
   await button(page, 'Reload').waitFor()
   await page.unrouteAll()
   await button(page, 'Reload').click()
-  await page.getByText('No users yet.').waitFor()
+  await page.getByText('Authentication is enabled').waitFor()
 })
 
 test('shows banners for safe mode and the CORRUPT alarm', async () => {
@@ -97,22 +91,25 @@ test('shows banners for safe mode and the CORRUPT alarm', async () => {
 })
 
 test('reports lost members to a user without roles, and reloads without a quorum', async () => {
-  for (const name of ['root', 'ann']) await q.call(rpc.UserAdd, { name, password: 'password' })
-  await q.call(rpc.UserGrantRole, { user: 'root', role: 'root' })
-  await q.call(rpc.AuthEnable, {})
-  const page = await openPage(`${url}/ui`)
-  await page.getByLabel('Username').fill('ann')
-  await page.getByLabel('Password').fill('password')
+  await addUser(q, 'ann')
+  const page = await openPage(`${url}/ui`, {
+    clock: true,
+    user: null,
+    errors: ['userEmpty', 'noLeader'],
+  })
+  await button(page, 'Log in').waitFor()
   expect(await axeViolations(page)).toEqual([])
-  await button(page, 'Log in').click()
+  await logIn(page, 'ann')
   await page.getByText('Healthy').waitFor()
   expect(await page.getByRole('link', { name: 'Operations' }).count()).toBe(0)
+  const showsBanner = (text: string) => fastForwardUntil(page.getByText(text), 5000)
   await killMember('m1')
-  await page.getByText('m1 (wnam) is unreachable').waitFor()
+  await showsBanner('m1 (wnam) is unreachable')
   await killMember('m2')
-  await page.getByText('No quorum: m1 (wnam), m2 (weur) are unreachable').waitFor()
+  await showsBanner('No quorum: m1 (wnam), m2 (weur) are unreachable')
   await page.reload()
-  await page.getByText('No quorum: m1 (wnam), m2 (weur) are unreachable').waitFor()
+  await page.getByRole('navigation').waitFor()
+  await showsBanner('No quorum: m1 (wnam), m2 (weur) are unreachable')
   await killMember('m3')
-  await page.getByText("Cannot read the cluster's status").waitFor()
+  await showsBanner("Cannot read the cluster's status")
 })
