@@ -3,6 +3,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { quorate } from '../../../packages/grpc/src/generated/session.js'
 import { Assertions } from '../../../packages/grpc/src/upstream/assertions.ts'
+import { ANONYMOUS_OWNER } from '../../../src/base/accounts.ts'
 import { Code } from '../../../src/errors.ts'
 import * as convert from '../../../src/etcd/convert.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
@@ -604,8 +605,7 @@ describe('the memory budget', () => {
   it('renews the leases of a client whose other calls have used up its share', async () => {
     const memory = testBudget(MiB)
     const session = new Client(healthy, { memory })
-    const owner = { pool: 'default', principal: '' }
-    while (memory.open(owner).tryResize(1024));
+    while (memory.open(ANONYMOUS_OWNER).tryResize(1024));
     const request = requestFromJSON('LeaseKeepAliveRequest', json({ ID: 7 }))
     session.sendMessage({
       calls: [
