@@ -360,11 +360,10 @@ class Ledger {
    * ones, oldest first, and then the active ones of much larger accounts, largest first.
    */
   #evictionOrder(entry: Entry, bytes: number, now: number): Entry[] {
-    const held = this.#held(entry, bytes)
-    const isSmall = held <= SMALL_ACCOUNT * this.#limit
     const sizeOf = ({ owner }: Entry): number => this.#account(owner)?.bytes ?? 0
-    const isMuchLarger = (other: Entry): boolean =>
-      sizeOf(other) > Math.max(2 * held, SMALL_BYTES) && !isSameAccount(other.owner, entry.owner)
+    const held = sizeOf(entry) + bytes - entry.bytes
+    const isSmall = held <= SMALL_ACCOUNT * this.#limit
+    const isMuchLarger = (other: Entry): boolean => sizeOf(other) > Math.max(2 * held, SMALL_BYTES)
     const stalled: Entry[] = []
     const active: Entry[] = []
     for (const other of this.entries) {

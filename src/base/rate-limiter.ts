@@ -189,13 +189,13 @@ export class LoginRateLimiter {
    * Limits how many of a user's attempts a single unknown network can use up. These buckets refill
    * at half the user's rate, so one network cannot keep the user from logging in everywhere else.
    */
-  readonly #shares: RateLimiter | null
+  readonly #shares: RateLimiter
 
   constructor({ perName, perCaller }: LoginRateLimits) {
     this.#names = new RateLimiter(...perName)
     this.#knownPairs = new RateLimiter(...perName)
     this.#callers = perCaller === null ? null : new NetworkRateLimiter(...perCaller)
-    this.#shares = perCaller === null ? null : new RateLimiter(perName[0], perName[1] / 2)
+    this.#shares = new RateLimiter(perName[0], perName[1] / 2)
   }
 
   /**
@@ -250,7 +250,7 @@ export class LoginRateLimiter {
     if (name === null) return
     const [limiter, key] = this.#chargedLimiter(name, network)
     limiter.fail(key)
-    this.#shares?.fail(pairKey(name, network))
+    this.#shares.fail(pairKey(name, network))
   }
 
   /** Refunds the user's token because no password was guessed. The network is still charged. */
@@ -262,7 +262,7 @@ export class LoginRateLimiter {
   #refundToken(name: string, network: string | null): void {
     const [limiter, key] = this.#chargedLimiter(name, network)
     limiter.refund(key)
-    if (limiter === this.#names) this.#shares?.refund(pairKey(name, network))
+    if (limiter === this.#names) this.#shares.refund(pairKey(name, network))
   }
 
   /** Refunds both the user's and the network's token because no password was checked. */

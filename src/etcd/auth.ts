@@ -117,6 +117,13 @@ export function decodeAuthName(body: Uint8Array): string {
   return new Fields(body).text(1)
 }
 
+/** The reverse of {@link decodeAuthName}. */
+export function encodeAuthName(name: string): Uint8Array {
+  const w = new ReverseWriter()
+  w.string(1, name)
+  return w.finish()
+}
+
 /** Encodes the response to any auth write: a header, and a token if one was issued. */
 export function encodeAuthResponse(h: Header, token: string | null): Uint8Array {
   if (token === null) return encodeHeader(h)

@@ -42,7 +42,7 @@ export const MAX_APPLY_LAG = 5000
  * The maximum number of lease requests on one member that are waiting for the leader. Each is
  * charged to its caller's share of memory. If exceeded: `tooManyRequests`.
  */
-export const MAX_WAITING_CALLS = 10_000
+export const MAX_WAITING_CALLS = 20_000
 
 /**
  * The maximum number of a member's outbound requests that are waiting for response headers. The

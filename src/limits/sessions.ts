@@ -72,8 +72,8 @@ export const SESSION_CHUNK_BYTES = 256 * KiB
 /** The maximum size of one batch of a stream's messages. */
 export const STREAM_BATCH_BYTES = 256 * KiB
 
-/** The maximum number of keepalives in one call to a member. */
-export const KEEPALIVE_BATCH = 512
+/** The maximum number of keepalives in one call to a member. Two fit in an account's reserve. */
+export const KEEPALIVE_BATCH = 256
 
 /** The maximum lifetime of a session. If exceeded: the session is drained. */
 export const SESSION_MS = 3_600_000

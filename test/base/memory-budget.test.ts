@@ -151,6 +151,13 @@ describe('eviction', () => {
     expect(open()).toBe(70)
   })
 
+  test('a large account cannot evict for its keepalives either', () => {
+    budget.open(ann).resize(60 * MiB)
+    const open = connect(bob, 9)
+    expect(fits({ ...ann, priority: 'keepalive' }, 2 * MiB)).toBe(false)
+    expect(open()).toBe(9)
+  })
+
   test('a caller whose pool is full evicts nothing from other pools', () => {
     const open = connect(ann, 50)
     const stranger = { pool: UNVERIFIED_POOL, principal: 'a' }

@@ -147,6 +147,12 @@ describe('login attempts', () => {
     expect(times(9, () => g.take('other', 'home', 0))).toBe(3)
   })
 
+  it('from one unknown network leave attempts for others, even without a network limit', () => {
+    const g = new LoginRateLimiter({ perName: [2, 2], perCaller: null })
+    for (let now = 0; now <= 10_000; now += 100) g.take('root', 'attacker', now)
+    expect(g.take('root', 'home', 10_000)).toBe(true)
+  })
+
   it('without a network do not make any network known', () => {
     const g = loginLimiter()
     g.take('root', null, 0)

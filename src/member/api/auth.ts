@@ -33,7 +33,7 @@ const SECRET_LETTERS = 16
 const EMPTY = new Uint8Array(0)
 const encoder = new TextEncoder()
 
-type AuthCaller = Credentials & Pick<quorate.member.ICall, 'network'>
+type AuthCaller = Credentials & Pick<quorate.member.ICall, 'network' | 'isRepeat'>
 
 /** Handles auth calls, and rate limits the edge's requests for each user's password hash. */
 export class AuthCalls {
@@ -82,6 +82,8 @@ export class AuthCalls {
   #handleImmediate(method: Method, body: Uint8Array, call: AuthCaller): boolean {
     const text = (): string => textOf(body)
     if (method === Method.AUTH_RIGHT) this.#loginLimiter.recordSuccess(text(), call.network || null)
+    else if (method === Method.AUTH_WRONG && call.isRepeat)
+      this.#loginLimiter.refundUser(text(), call.network || null)
     else if (method === Method.AUTH_WRONG)
       this.#loginLimiter.recordFailure(text(), call.network || null)
     else if (method !== Method.AUTH_ADMIT || text() === ROOT) return false

@@ -1640,6 +1640,9 @@ export namespace quorate {
             /** Call accountPrincipal. */
             accountPrincipal: string;
 
+            /** Call isRepeat. */
+            isRepeat: boolean;
+
             /** Call trace. */
             trace: string;
 
@@ -1729,6 +1732,9 @@ export namespace quorate {
 
                 /** Call accountPrincipal */
                 accountPrincipal?: (string|null);
+
+                /** Call isRepeat */
+                isRepeat?: (boolean|null);
 
                 /** Call trace */
                 trace?: (string|null);

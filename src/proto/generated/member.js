@@ -3739,6 +3739,7 @@ export const quorate = $root.quorate = (() => {
              * @property {boolean|null} [tokenSeen] Call tokenSeen
              * @property {string|null} [accountPool] Call accountPool
              * @property {string|null} [accountPrincipal] Call accountPrincipal
+             * @property {boolean|null} [isRepeat] Call isRepeat
              * @property {string|null} [trace] Call trace
              * @property {boolean|null} [audited] Call audited
              * @property {quorate.member.CallerIdentity.$Properties|null} [onBehalfOf] Call onBehalfOf
@@ -3912,6 +3913,14 @@ export const quorate = $root.quorate = (() => {
             Call.prototype.accountPrincipal = "";
 
             /**
+             * Call isRepeat.
+             * @member {boolean} isRepeat
+             * @memberof quorate.member.Call
+             * @instance
+             */
+            Call.prototype.isRepeat = false;
+
+            /**
              * Call trace.
              * @member {string} trace
              * @memberof quorate.member.Call
@@ -3995,6 +4004,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 26, wireType 2 =*/210).string(message.accountPool);
                 if (message.accountPrincipal != null && $Object.hasOwnProperty.call(message, "accountPrincipal") && message.accountPrincipal !== "")
                     writer.uint32(/* id 27, wireType 2 =*/218).string(message.accountPrincipal);
+                if (message.isRepeat != null && $Object.hasOwnProperty.call(message, "isRepeat") && message.isRepeat !== false)
+                    writer.uint32(/* id 28, wireType 0 =*/224).bool(message.isRepeat);
                 if (message.trace != null && $Object.hasOwnProperty.call(message, "trace") && message.trace !== "")
                     writer.uint32(/* id 40, wireType 2 =*/322).string(message.trace);
                 if (message.audited != null && $Object.hasOwnProperty.call(message, "audited") && message.audited !== false)
@@ -4203,6 +4214,15 @@ export const quorate = $root.quorate = (() => {
                                 message.accountPrincipal = value;
                             else
                                 delete message.accountPrincipal;
+                            continue;
+                        }
+                    case 28: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isRepeat = value;
+                            else
+                                delete message.isRepeat;
                             continue;
                         }
                     case 40: {

@@ -124,12 +124,9 @@ async function authorizeClusterRoot<E extends IdentityEnv>(
   try {
     // EVENTS checks for root on one member. AUTH_ADMIT needs a quorum, so the dashboard's polls
     // would keep the cluster awake, and fail during an outage.
-    const events = buildCall(
-      Method.EVENTS,
-      new Uint8Array(0),
-      false,
-      await readCallOptions(context),
-    )
+    const scope = { ...context, target }
+    const events = buildCall(Method.EVENTS, new Uint8Array(0), false, await readCallOptions(scope))
+    context.owner = scope.owner
     bodyOrThrow(await callMember(context.ports.client(target, context), events, false))
     return ANONYMOUS
   } catch (e) {

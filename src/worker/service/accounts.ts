@@ -1,6 +1,7 @@
 /** Admits callers to their accounts (base/accounts.ts), and ends deleted users' connections. */
 
 import {
+  ADMIN_OWNER,
   accountKey,
   isSameAccount,
   UNVERIFIED_POOL,
@@ -8,15 +9,16 @@ import {
   userOwner,
 } from '../../base/accounts.ts'
 import { Code } from '../../errors.ts'
-import { decodeAuthName } from '../../etcd/auth.ts'
+import { decodeAuthName, encodeAuthName } from '../../etcd/auth.ts'
 import { MAX_ROUTING_CACHE_ENTRIES, RESERVATION_TOUCH_MS } from '../../limits.ts'
 import type { Owner } from '../../ports.ts'
 import { authRevision } from '../../types.ts'
 import type { CallOptions, RequestScope } from '../context/context.ts'
 import { DEFAULT_OPTIONS } from '../context/context.ts'
+import { Method } from '../context/contract.ts'
 import { memoryOwner } from '../context/memory-owner.ts'
 import { audit, authMethodOf } from '../logging/audit.ts'
-import { bodyOrThrow, requestAdmission } from './members.ts'
+import { bodyOrThrow, buildCall, callMember, requestAdmission } from './members.ts'
 
 /** When this isolate last checked that each account's user exists. */
 const checkedAt = new Map<string, number>()
@@ -48,21 +50,31 @@ export function onUserDeleted(request: Uint8Array, { target, memory, owner }: Re
 /**
  * Ends the connections of the scope's user if another isolate has deleted it. A long-lived
  * connection calls this periodically, unless it has a watch socket, which its member would close.
- * The check is a local read, so it does not wake the cluster.
+ * While the user exists, the check is a local read, so it does not wake the cluster.
  */
 export function checkUserExists(scope: RequestScope): void {
   const { owner, memory } = scope
   const user = userOfPrincipal(owner.principal)
   const key = accountKey(owner)
-  const now = Date.now()
-  if (user === null || now - (checkedAt.get(key) ?? 0) < RESERVATION_TOUCH_MS / 2) return
-  if (checkedAt.size >= MAX_ROUTING_CACHE_ENTRIES) checkedAt.clear()
-  checkedAt.set(key, now)
+  if (user === null || Date.now() - (checkedAt.get(key) ?? 0) < RESERVATION_TOUCH_MS / 2) return
+  void isDeleted(scope, user).then((deleted) => {
+    if (checkedAt.size >= MAX_ROUTING_CACHE_ENTRIES) checkedAt.clear()
+    checkedAt.set(key, Date.now())
+    if (deleted) memory.evict(owner)
+  })
+}
+
+async function isDeleted(scope: RequestScope, user: string): Promise<boolean> {
+  // The user must not be able to make the check fail, by filling its account or choosing a member.
+  const target = { cluster: scope.target.cluster, member: null }
+  const client = scope.ports.client(target, { ...scope, owner: ADMIN_OWNER, signal: undefined })
   // Name the user instead of sending its token, which may have expired and must not be renewed.
   const verified = { user, revision: authRevision(0), cluster: null, by: 'schedule' as const }
-  const options = { ...DEFAULT_OPTIONS, verified, authRequired: true }
-  const client = scope.ports.client(scope.target, { ...scope, signal: undefined })
-  void requestAdmission('anyone', client, options).then(({ code }) => {
-    if (code === Code.PermissionDenied || code === Code.Unauthenticated) memory.evict(owner)
-  })
+  const options = { ...DEFAULT_OPTIONS, verified }
+  const local = await requestAdmission('anyone', client, { ...options, authRequired: true })
+  if (local.reason !== 'permissionDenied') return false
+  // That member may not have applied the user's creation yet, so confirm with a linearizable read.
+  const get = buildCall(Method.USER_GET, encodeAuthName(user), false, options)
+  const { reason } = await callMember(client, get, false)
+  return reason === 'userNotFound' || reason === 'permissionDenied'
 }

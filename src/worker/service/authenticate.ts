@@ -154,8 +154,7 @@ async function attemptLogin(
     // passwords others have tried.
     if (!login.options.authRequired && wasWrong(digest)) {
       charge('refundUser')
-      // Omit the network. Otherwise the member would record it as a known network for this user.
-      await report(Method.AUTH_RIGHT, { ...login, network: null })
+      await report(Method.AUTH_WRONG, login, true)
       throw Errors.authFailed()
     }
     const isCorrect =
@@ -217,8 +216,9 @@ async function isSameSecret(login: string, b: string): Promise<boolean> {
 async function report(
   method: typeof Method.AUTH_RIGHT | typeof Method.AUTH_WRONG,
   { name, client, options, network }: Omit<LoginAttempt, 'limiterKey' | 'password'>,
+  isRepeat = false,
 ): Promise<void> {
-  const call = buildCall(method, new TextEncoder().encode(name), false, options)
+  const call = { ...buildCall(method, new TextEncoder().encode(name), false, options), isRepeat }
   await client.call(network === null ? call : { ...call, network }).catch(() => {})
 }
 

@@ -91,6 +91,8 @@ export class Session implements ClientMessageReader, SessionCallHost {
   #inMessage = { calls: 0, logins: 0 }
   /** The open calls that may hold a socket to a member. */
   readonly #socketCalls = new Set<SessionCall>()
+  /** Whether one of those calls has ended since the last check that the user exists. */
+  #hasSocketCallEnded = false
   /** The calls rejected since the outbox went over budget. */
   #rejected = 0
   #isDraining = false
@@ -125,8 +127,9 @@ export class Session implements ClientMessageReader, SessionCallHost {
     this.#timers.set(() => this.drain('it has reached its maximum age'), SESSION_MS)
     const touch = (): void => {
       this.#reservation.touch()
-      // A call that may hold a socket makes this check itself (service/running-call.ts).
-      if (this.#socketCalls.size === 0) checkUserExists(this.#scope)
+      // A lasting call that may hold a socket makes this check itself (service/running-call.ts).
+      if (this.#socketCalls.size === 0 || this.#hasSocketCallEnded) checkUserExists(this.#scope)
+      this.#hasSocketCallEnded = false
       this.#timers.set(touch, RESERVATION_TOUCH_MS)
     }
     this.#timers.set(touch, RESERVATION_TOUCH_MS)
@@ -260,9 +263,8 @@ export class Session implements ClientMessageReader, SessionCallHost {
     if (identity instanceof EtcdError) throw identity
     const { token, verified } = identityAtStart(identity)
     const options = { ...callOptions, token, verified, authRequired: scope.authRequired }
-    // Only the proxy's logins are charged separately. Otherwise a client could multiply its memory
-    // share by logging in with several tokens.
-    let account = this.#isProxy ? memoryOwner(scope, options) : scope.owner
+    // A gRPC proxy without the secret opens its session as one client, and shares it with others.
+    let account = loginId === 0 ? scope.owner : memoryOwner(scope, options)
     if (account.pool === UNVERIFIED_POOL) {
       call.requests?.chargeTo(account)
       account = await admitCaller(scope, options)
@@ -290,7 +292,7 @@ export class Session implements ClientMessageReader, SessionCallHost {
   onCallEnd(call: SessionCall, code: Code): void {
     const { id, rpc } = call
     this.#calls.delete(id)
-    this.#socketCalls.delete(call)
+    if (this.#socketCalls.delete(call)) this.#hasSocketCallEnded = true
     countRequest(this.#scope.target.cluster, rpc?.paths[0] ?? 'other', httpStatus(code))
   }
 

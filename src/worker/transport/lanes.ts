@@ -34,6 +34,9 @@ export function laneOf({ method, body, minRevision }: Call): Lane {
     case Method.REPLACE:
     case Method.SETTLE:
       return 'local'
+    // The check for root needs a quorum, unlike the check of any user's credentials.
+    case Method.AUTH_ADMIT:
+      return body?.length ? 'quorum' : 'local'
     case Method.SETTLE_POLL:
       return 'settle'
     case Method.LEASE_KEEP_ALIVE:
@@ -85,8 +88,7 @@ export function isServedLocally(call: Call): boolean {
     call.method === Method.CLUSTER_FIND
   )
     return true
-  // The admission check before a watch needs no quorum, unlike the check for root.
-  if (call.method === Method.AUTH_ADMIT) return !call.body?.length
   // A range is in the slow lane if it has a minimum revision, which replaces the ReadIndex round.
-  return call.method === Method.RANGE && !needsQuorum(laneOf(call))
+  const isRead = call.method === Method.RANGE || call.method === Method.AUTH_ADMIT
+  return isRead && !needsQuorum(laneOf(call))
 }

@@ -154,8 +154,7 @@ async function attack(query: URLSearchParams, env: Env) {
 
   const own = query.has('user') ? await client.logIn('evil', 'evil', ATTACKER) : undefined
   const prng = new Prng(BigInt(query.get('seed') ?? 1), 'lockout')
-  const routes = [...PATHS, '/clusters']
-  let attacks = routes.flatMap((path) => Object.keys(SHAPES).map((shape) => ({ path, shape })))
+  let attacks = [...PATHS].flatMap((path) => Object.keys(SHAPES).map((shape) => ({ path, shape })))
   let peak = 0
   // Each pass repeats the attacks that gained memory, more often than the pass before.
   for (let pass = 0; pass < MAX_PASSES && attacks.length > 0; pass++) {

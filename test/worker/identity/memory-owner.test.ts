@@ -1,6 +1,9 @@
 /** Which account a caller gets. test/integration/workerd/lockout.test.ts attacks the accounts. */
 import { expect, test, vi } from 'vitest'
+import { quorate } from '../../../packages/grpc/src/generated/session.js'
 import { UNVERIFIED_POOL, userOwner } from '../../../src/base/accounts.ts'
+import { Errors } from '../../../src/errors.ts'
+import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { RESERVATION_TOUCH_MS, TOKEN_TTL_MS } from '../../../src/limits.ts'
 import { authRevision } from '../../../src/types.ts'
 import { DEFAULT_OPTIONS } from '../../../src/worker/context/context.ts'
@@ -95,24 +98,85 @@ test("an account's waiting calls neither delay nor share a batch with another's"
   await Promise.all(waiting)
 })
 
-test('connections end if another isolate deletes their user, and not before', async () => {
+const nextCheck = () => new Promise((resolve) => setTimeout(resolve, RESERVATION_TOUCH_MS + 1000))
+
+/** Opens a new user's session with a memory budget of its own, as if in another isolate. */
+async function sessionElsewhere() {
   const { d, root } = await authDeployment()
   const name = uniqueName()
   await d.ok('/v3/auth/user/add', { name, password: 'x' }, withToken(root))
-  // This context has a budget of its own, like another isolate.
   const context = testContext(d.ports, { env: d.env, owner: userOwner('default', name) })
   const socket = new FakeSocket()
-  new Session(socket, context, DEFAULT_OPTIONS).start()
+  const session = new Session(socket, context, DEFAULT_OPTIONS)
+  session.start()
+  const deleteUser = () => d.ok('/v3/auth/user/delete', { name }, withToken(root))
+  const send = (message: quorate.session.ClientMessage.$Properties) =>
+    session.onMessage(quorate.session.ClientMessage.encode(message).finish())
+  return { d, root, context, socket, send, deleteUser }
+}
+
+test('connections end if another isolate deletes their user, and not before', async () => {
+  const { d, context, socket, deleteUser } = await sessionElsewhere()
   const call = new RunningCall(context)
-  const nextCheck = () => new Promise((resolve) => setTimeout(resolve, RESERVATION_TOUCH_MS + 1000))
   d.calls.length = 0
   await nextCheck()
   expect([socket.closed, call.signal.aborted]).toEqual([false, false])
-  expect(d.calls.map(({ method }) => method)).toEqual([Method.AUTH_ADMIT])
-  await d.ok('/v3/auth/user/delete', { name }, withToken(root))
+  expect(new Set(d.calls.map(({ method }) => method))).toEqual(new Set([Method.AUTH_ADMIT]))
+  await deleteUser()
   await nextCheck()
   expect([socket.closed, call.signal.aborted]).toEqual([true, true])
   expect(context.memory.used).toBe(0)
+})
+
+test('a deleted user cannot keep its session by filling its account', async () => {
+  const { context, socket, deleteUser } = await sessionElsewhere()
+  await deleteUser()
+  while (context.memory.open(context.owner).tryResize(1024));
+  await nextCheck()
+  expect(socket.closed).toBe(true)
+})
+
+test('a deleted user cannot keep its session by replacing its watches', async () => {
+  const { socket, send, deleteUser } = await sessionElsewhere()
+  send({ calls: [{ id: 1, method: RPCS.Watch.id }] })
+  await deleteUser()
+  send({ cancels: [1] })
+  await new Promise((resolve) => setTimeout(resolve, RESERVATION_TOUCH_MS / 2))
+  send({ calls: [{ id: 2, method: RPCS.Watch.id }] })
+  await new Promise((resolve) => setTimeout(resolve, RESERVATION_TOUCH_MS / 2 + 1000))
+  expect(socket.closed).toBe(true)
+})
+
+test('a session stays open if auth is disabled', async () => {
+  const { d, root, socket } = await sessionElsewhere()
+  await d.ok('/v3/auth/disable', {}, withToken(root))
+  await nextCheck()
+  expect(socket.closed).toBe(false)
+})
+
+test('a session stays open if only a lagging member lacks its user', async () => {
+  const { d, socket } = await sessionElsewhere()
+  d.deliver = async (member, calls) =>
+    calls.map((call) =>
+      call.method === Method.AUTH_ADMIT ? Errors.permissionDenied().fields : member.relay(call),
+    )
+  await nextCheck()
+  expect(socket.closed).toBe(false)
+})
+
+test("a login in another user's session is charged to its own account", async () => {
+  const { d, root, send } = await sessionElsewhere()
+  const principals: unknown[] = []
+  d.deliver = async (member, calls) => {
+    for (const call of calls)
+      if (call.method === Method.RANGE) principals.push(call.accountPrincipal)
+    return calls.map((call) => member.relay(call))
+  }
+  send({
+    logins: [{ login: 1, token: root }],
+    calls: [{ id: 1, login: 1, method: RPCS.Range.id, request: Uint8Array.of(10, 1, 107) }],
+  })
+  await expect.poll(() => principals).toEqual([ROOT.principal])
 })
 
 test('a watch needs no such checks, because its member ends it', async () => {

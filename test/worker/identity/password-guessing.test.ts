@@ -123,7 +123,7 @@ describe('password guessing', () => {
     d.intercept = (call, route) => {
       if (hasLeader || call.method !== method) return route()
       // A real member refunds its own count of the attempt when it receives the token request.
-      d.cluster.m1.relay({ method: Method.AUTH_RIGHT, body: bytes(name) })
+      d.cluster.m1.relay({ method: Method.AUTH_RIGHT, body: bytes(name), network: '192.0.2.99' })
       return Promise.reject(Errors.noLeader())
     }
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
