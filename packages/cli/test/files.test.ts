@@ -100,6 +100,14 @@ test.each([
   )
 })
 
+test.each([' \n', '  \n \n', '{"a":["\\n \\n"]}', `${'a'.repeat(50)}\r\n \nb`])(
+  'YAML round-trips %j',
+  async (value) => {
+    const entries = [{ key: Buffer.from('a'), value: Buffer.from(value) }]
+    expect(normalize(await roundTrip(yaml, entries))).toEqual(normalize(entries))
+  },
+)
+
 test('a directory round-trips, and no key escapes it', async () => {
   const dir = temporaryDir(onTestFinished)
   let runs = 0

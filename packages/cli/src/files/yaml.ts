@@ -7,19 +7,17 @@ import {
   ImportError,
   type Item,
 } from '@quorate/client/internal'
-import {
-  isAlias,
-  isMap,
-  isNode,
-  isScalar,
-  isSeq,
-  parseDocument,
-  type Scalar,
-  stringify,
-} from 'yaml'
+import { isAlias, isMap, isNode, isScalar, isSeq, parseDocument, Scalar, stringify } from 'yaml'
 
-/** Never wrap long lines, and quote strings that YAML 1.1 would read as other types (`off`). */
-const STYLE = { lineWidth: 0, compat: 'yaml-1.1' } as const
+/**
+ * Never wrap long lines, and quote strings that YAML 1.1 would read as other types (`off`). Keep
+ * a quoted string on one line, or the library turns a line of one space into a backslash.
+ */
+const STYLE = {
+  lineWidth: 0,
+  compat: 'yaml-1.1',
+  doubleQuotedMinMultiLineLength: Number.POSITIVE_INFINITY,
+} as const
 /** The tags that have an equivalent in JSON or in bytes. */
 const TAGS = /^(?:!|tag:yaml.org,2002:(?:str|int|float|bool|null|timestamp|binary|merge|map|seq))$/
 /** How much larger than the file its content may become through aliases, in characters. */
@@ -33,9 +31,15 @@ export async function* write(items: AsyncIterable<Item>): AsyncGenerator<string>
   let isEmpty = true
   for await (const { key, value } of items) {
     isEmpty = false
-    yield stringify({ [encodeKey(key)]: encodeValue(value) }, STYLE)
+    yield stringify({ [encodeKey(key)]: encodeValue(value) }, quoteBlank, STYLE)
   }
   if (isEmpty) yield '{}\n'
+}
+
+/** The library writes blank lines as a block scalar, which loses their spaces. */
+function quoteBlank(_name: unknown, value: unknown): unknown {
+  const isBlank = typeof value === 'string' && value.trim() === ''
+  return isBlank ? Object.assign(new Scalar(value), { type: Scalar.QUOTE_DOUBLE }) : value
 }
 
 export function read(text: string): readonly Item[] {
