@@ -54,6 +54,9 @@ test('a JSON value that is edited as YAML is saved as JSON', () => {
   expect(text(parse('replicas: 3\nhosts: [a]\n', 'yaml', before))).toBe(
     '{"replicas":3,"hosts":["a"]}',
   )
+  expect(text(parse('a: &a {x: 1}\nb: {<<: *a, "<<": 2}', 'yaml', before))).toBe(
+    '{"a":{"x":1},"b":{"x":1,"<<":2}}',
+  )
   for (const invalid of ['a: [', '', 'a: 1\na: 2', 'a: !unknown 1'])
     expect(() => parse(invalid, 'yaml', before)).toThrow('Invalid YAML')
   expect(() => parse('id: 12345678901234567890', 'yaml', before)).toThrow('rounded')

@@ -40,7 +40,7 @@ function toYaml(text: string): string | null {
 
 /** Parses YAML. Throws if the text is empty or invalid, or has an unknown tag. */
 function parseYaml(text: string): unknown {
-  const document = parseDocument(text)
+  const document = parseDocument(text, { merge: true })
   const [problem] = [...document.errors, ...document.warnings]
   if (problem !== undefined) throw problem
   if (document.contents === null) throw new Error('the text is empty')
