@@ -167,13 +167,21 @@ function isObject(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null
 }
 
-/** Compares enumerable properties. Each run of a transform may create new functions and cycles. */
+/** Returns an object's properties, and what a class such as Set or Date keeps elsewhere. */
+function contentsOf(value: object): [unknown, unknown][] {
+  const entries = Object.entries(value)
+  if (Array.isArray(value) || isPlain(value)) return entries
+  if (value instanceof Set || value instanceof Map) return Object.entries([...value])
+  return [...entries, [null, value instanceof Date ? value.getTime() : String(value)]]
+}
+
+/** Compares contents. Each run of a transform may create new functions and cycles. */
 function isEqual(a: unknown, b: unknown, seen = new Map<unknown, unknown>()): boolean {
   if (!isObject(a) || !isObject(b))
     return Object.is(a, b) || (typeof a === 'function' && typeof b === 'function')
   if (a === b || seen.get(a) === b) return true
   seen.set(a, b)
-  const [left, right] = [Object.entries(a), new Map(Object.entries(b))]
+  const [left, right] = [contentsOf(a), new Map(contentsOf(b))]
   return (
     Array.isArray(a) === Array.isArray(b) &&
     left.length === right.size &&

@@ -100,10 +100,14 @@ const UPDATES: Record<string, (root: Root) => Root> = {
   record: ({ record }) => ({ record: { ...record, a: increment(record?.a) } }),
 }
 
-test.each(Object.entries(SCHEMAS))('%s', async (_, schema) => {
+function newClient() {
   const deployment = Deployment.single()
   const fetch = (url: unknown, init?: RequestInit) => deployment.fetch(String(url), init)
-  const root = connect({ url: LOCAL_ORIGIN, session: false, fetch })
+  return connect({ url: LOCAL_ORIGIN, session: false, fetch })
+}
+
+test.each(Object.entries(SCHEMAS))('%s', async (_, schema) => {
+  const root = newClient()
   let runs = 0
   const anyUpdate = fc.constantFrom(...Object.keys(UPDATES))
   const property = fc.asyncProperty(anyRoot, anyUpdate, async (before, name) => {
@@ -119,4 +123,19 @@ test.each(Object.entries(SCHEMAS))('%s', async (_, schema) => {
     expect(Object.fromEntries(after)).toEqual({ ...before, ...update(before) })
   })
   await fc.assert(property, { numRuns: 60 })
+})
+
+test.each<[string, (text: string) => object]>([
+  ['Set', (text) => new Set([text])],
+  ['Map', (text) => new Map([['a', text]])],
+  ['Date', (text) => new Date(Number(text))],
+  ['URL', (text) => new URL(`http://a/${text}`)],
+  ['RegExp', (text) => new RegExp(text)],
+])("a field's default is not mistaken for its property's default in a %s", async (_, convert) => {
+  const item = z.object({ a: z.string().default('1').transform(convert), n: z.number().default(1) })
+  const config = newClient().config('', z.object({ item: item.prefault({ a: '2' }) }))
+  const update = () => config.set(({ item }) => ({ item: { ...item, n: item.n + 1 } }))
+  await expect(update()).rejects.toThrow('cannot read a default')
+  await config.set({ item: {} })
+  expect((await update()).value.item).toEqual({ a: convert('1'), n: 2 })
 })
