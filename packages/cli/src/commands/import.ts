@@ -73,11 +73,13 @@ registrations, are never overwritten or deleted.`),
         warn(
           `A transaction is limited to ${MAX_TXN_OPS} changes, so this import needs --batches.\n`,
         )
-      const revision = options.dryRun ? 0n : await write(client, plan, options)
+      if (!options.dryRun) await write(client, plan, options)
       process.stderr.write(`${describe(plan.changes, options)}; ${plan.unchanged} unchanged.\n`)
       const row = ({ key, item }: ImportChange) => ({ type: item ? 'put' : 'deleted', key })
       show(command, { simple: () => '', json: () => ({ ...plan, changes: plan.changes.map(row) }) })
-      if (!options.dryRun) await settleIfRequested(client, options, { header: { revision } })
+      // Settle even if nothing has changed, because an earlier import may have failed to settle.
+      if (!options.dryRun && client.revision > 0n)
+        await settleIfRequested(client, options, { header: client })
     })
   example(
     command,
@@ -101,21 +103,18 @@ function checkHidden({ changes }: ImportPlan, prefix: string, hidden: readonly U
       )
 }
 
-/** Applies the plan, and returns the revision of the last write, or 0 if there was none. */
 async function write(client: Client, { changes }: ImportPlan, options: ImportOptions) {
   const written: ImportChange[] = []
-  let last = 0n
   try {
     const isComplete = await applyImport(client, changes, {
       ...options,
       isTooLarge,
-      onWritten(batch, revision) {
+      onWritten(batch) {
         for (const change of batch) written.push(change)
-        if (revision > last) last = revision
         progress(written.length, changes.length, `${changes.length} keys`)
       },
     }).finally(() => progress(0, 0))
-    if (isComplete) return last
+    if (isComplete) return
     const outcome = written.length === 0 ? 'Nothing was imported' : 'The import stopped'
     throw new CommandError(`${outcome}, because a key changed meanwhile. Try again.`)
   } catch (error) {

@@ -52,7 +52,7 @@ etcd does not support this command.`,
       const result = await client.rollback(keys, to, { dryRun, message, ifUnchangedSince })
       const { revision, changed, changes, skipped } = result
       show(command, {
-        simple: () => ({ styled: formatSkipped(skipped) + describe(result, to, dryRun) }),
+        simple: () => ({ styled: describe(result, to, dryRun) }),
         json: () => ({
           revision,
           changed,
@@ -77,10 +77,11 @@ function describe(
   to: bigint,
   dryRun: boolean,
 ): string {
-  const others = skipped.length > 0 ? 'All other keys' : 'The keys'
-  if (!changed) return `${others} already match revision ${to}. Nothing to change.\n`
-  if (!dryRun) return `Restored revision ${to} as revision ${revision}.\n`
   const paint = paintFor(process.stdout)
   const lines = changes.map((change) => formatChange(change, true, paint))
-  return `${lines.join('')}Dry run: nothing was changed.\n`
+  const keys = lines.join('') + formatSkipped(skipped)
+  const others = skipped.length > 0 ? 'All other keys' : 'The keys'
+  if (!changed) return `${keys}${others} already match revision ${to}. Nothing to change.\n`
+  if (dryRun) return `${keys}Dry run: nothing was changed.\n`
+  return `${keys}Restored revision ${to} as revision ${revision}.\n`
 }

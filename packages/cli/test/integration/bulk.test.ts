@@ -101,6 +101,15 @@ test('--delete is rejected if it would delete a key whose file is hidden', async
   expect(await stored()).toEqual({ 'a/.env': '1', 'b/b': '2' })
 })
 
+test('an import that changes nothing settles what it has read', async () => {
+  const { run, importing } = await setUp({ a: '1' })
+  await run('cache-lifetime', '0s')
+  // A failed settle is why an import is repeated, so the repetition must settle too.
+  const { code, err } = await importing({ a: '1' }, '--settle', '--explain')
+  expect([code, err]).toEqual([0, expect.stringMatching(/^settle /m)])
+  expect((await importing({}, '--settle')).code).toBe(0)
+})
+
 test('rejects two spellings of one key', async () => {
   const { importing } = await setUp()
   expect((await importing({ a: '1', '$base64:YQ==': '2' })).err).toContain('duplicate key: a')
@@ -113,7 +122,8 @@ test('an export and a rollback skip leased keys, and report it', async () => {
   expect([JSON.parse(out), err]).toEqual([{ flag: 'on' }, expect.stringContaining('Skipped 1')])
   const rollback = ['rollback', 'a/', '--prefix', '--to', empty]
   const skipped = 'Skipped 1 key with a lease:\n  a/lock\n'
-  expect((await run(...rollback, '--dry-run')).out).toContain(skipped)
+  // The changes are indented too, so they must not follow the list of skipped keys.
+  expect((await run(...rollback, '--dry-run')).out).toContain(`-on\n${skipped}Dry run`)
   expect(JSON.parse((await run(...rollback, '-y', '-w', 'json')).out)).toMatchObject({
     changed: true,
     skipped: [base64('a/lock')],

@@ -102,7 +102,7 @@ export interface ApplyOptions extends BatchOptions {
   readonly batches?: boolean
   readonly message?: string
   /** Receives the changes of each transaction after it has committed. */
-  readonly onWritten: (changes: readonly ImportChange[], revision: bigint) => void
+  readonly onWritten: (changes: readonly ImportChange[]) => void
 }
 
 /**
@@ -116,7 +116,7 @@ export async function applyImport(
 ): Promise<boolean> {
   const conflict = new Error('a key has changed')
   const write = async (batch: readonly ImportChange[]) => {
-    const { succeeded, header } = await client.call(Txn, {
+    const { succeeded } = await client.call(Txn, {
       compare: batch.map(({ key, revision }) => ({
         key,
         target: 'MOD',
@@ -129,7 +129,7 @@ export async function applyImport(
       quorate_message: options.message,
     })
     if (!succeeded) throw conflict
-    options.onWritten(batch, header?.revision ?? 0n)
+    options.onWritten(batch)
   }
   try {
     if (options.batches) await runBatches(changes, CONCURRENCY, options, write)
