@@ -201,7 +201,8 @@ test('flags: validates a change, lists it in the history and rolls it back', asy
   expect(await json('/history')).toMatchObject({
     revisions: [{ revision: '2', message: 'Launch', changes: [{ key: 'theme' }] }],
   })
-  expect(await json('/rollback?revision=1', 'POST')).toEqual({ value: defaults, revision: '3' })
+  const rolledBack = { value: defaults, revision: '3', skipped: [] }
+  expect(await json('/rollback?revision=1', 'POST')).toEqual(rolledBack)
   expect(await json('/')).toEqual(defaults)
 })
 
