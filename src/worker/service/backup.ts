@@ -179,7 +179,7 @@ export async function isUnchanged(
 /** Runs the first pass over the rows, which computes the layout of the file. */
 export async function planBackup(snapshot: PinnedSnapshot, account: Account): Promise<BackupFile> {
   async function* pass(sizes: boolean): AsyncGenerator<Uint8Array> {
-    const release = await holdMemory(account, BACKUP_MEMORY_BYTES)
+    const release = await holdMemory(account, BACKUP_MEMORY_BYTES, BACKUP_MEMORY_BYTES)
     try {
       yield* snapshot.rows(sizes)
     } finally {

@@ -12,6 +12,7 @@ import {
   NEXT_PAGE_TIMEOUT_MS,
   PAGE_FIRST_HOLD_MS,
   PAGE_HOLD_MS,
+  RESPONSE_COPIES,
 } from '../../limits.ts'
 import type { Memory, Owner } from '../../ports.ts'
 import { abortedResponseError } from './truncation.ts'
@@ -19,6 +20,8 @@ import { abortedResponseError } from './truncation.ts'
 const EMPTY = new Uint8Array(0)
 /** The largest page as JSON. Base64 needs four bytes for three. */
 const PAGE_JSON_BYTES = Math.ceil((MAX_PAGE_BYTES * 4) / 3)
+/** What a member in the same isolate needs to build a page. It charges the same account. */
+const PAGE_BUILD_BYTES = RESPONSE_COPIES * MAX_PAGE_BYTES
 const EVICTED = 'the client stopped reading, and other callers need the memory'
 
 /** The rest of a response. */
@@ -97,9 +100,11 @@ export function longResponse(
     const touching = setInterval(() => reservation.touch(), STALLED_MS / 5)
     try {
       const until = Date.now() + NEXT_PAGE_TIMEOUT_MS
-      if (await reservation.waitResize(overhead() + PAGE_JSON_BYTES, until, ended.signal))
-        return await source.next()
-      throw Errors.tooManyRequests()
+      const bytes = overhead() + PAGE_JSON_BYTES
+      if (!(await reservation.waitResize(bytes + PAGE_BUILD_BYTES, until, ended.signal)))
+        throw Errors.tooManyRequests()
+      reservation.resize(bytes)
+      return await source.next()
     } finally {
       clearInterval(touching)
     }

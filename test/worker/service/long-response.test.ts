@@ -14,7 +14,7 @@ const opened: ReadableStream<Uint8Array>[] = []
 let memory: MemoryBudget
 
 beforeEach(() => {
-  memory = new MemoryBudget(16 * MiB, durableClock)
+  memory = new MemoryBudget(32 * MiB, durableClock)
   vi.useFakeTimers()
 })
 afterEach(async () => {
@@ -111,7 +111,7 @@ test('aborts the response with a retryable error if the source fails', async () 
 
 /** Opens responses of 1 MiB that their client does not read, until one is rejected. */
 function fillShare(): ReadableStream<Uint8Array>[] {
-  const streams = Array.from({ length: 10 }, () => openResponse(source(3)))
+  const streams = Array.from({ length: 21 }, () => openResponse(source(3)))
   expect(() => openResponse(source(3))).toThrow('out of memory')
   return streams
 }
@@ -138,7 +138,7 @@ test('a client that waits for a slow page is not evicted', async () => {
   await reader.read()
   const next = reader.read()
   await vi.advanceTimersByTimeAsync(3 * STALLED_MS)
-  expect(() => openResponse(source(0), 12 * MiB)).toThrow('out of memory')
+  expect(() => openResponse(source(0), 20 * MiB)).toThrow('out of memory')
   page.resolve(new Uint8Array(5))
   expect((await next).value).toHaveLength(5)
 })
@@ -159,6 +159,24 @@ test('completes many more concurrent responses than there is memory for pages', 
   expect(new Set(await streams)).toEqual(new Set([2 * MiB + 1]))
   expect(peak).toBeLessThan(memory.limit)
   expect(memory.used).toBe(0)
+})
+
+test('leaves memory in its account for a member in the same isolate to build the page', async () => {
+  const built = (): PageSource => {
+    const pages = source(1)
+    const next = async () => {
+      await new Promise((resolve) => setTimeout(resolve, 50))
+      const building = memory.open({ pool: 'a', principal: 'ann' })
+      if (!building.tryResize(6 * MiB)) throw new Error('the member has no memory')
+      building.release()
+      return pages.next()
+    }
+    return Object.create(pages, { next: { value: next } })
+  }
+  const streams = Array.from({ length: 48 }, () => openResponse(built(), 1))
+  const sizes = Promise.all(streams.map((stream) => drain(stream.getReader())))
+  await vi.advanceTimersByTimeAsync(60_000)
+  expect(new Set(await sizes)).toEqual(new Set([MiB + 1]))
 })
 
 test("one client's unread responses leave memory for another's", () => {
