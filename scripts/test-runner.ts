@@ -90,13 +90,23 @@ function formatCounts({ passed, failed, skipped = 0 }: Count): string {
   return `${passed} passed${failed > 0 ? `, ${failed} FAILED` : ''}${skipped > 0 ? `, ${skipped} skipped` : ''}`
 }
 
-/** Returns the lines of the summary: the failures, then the counts and duration of each part. */
-export function formatSummary(results: readonly Result[]): string[] {
+/**
+ * Returns the lines of the summary: the failures, then the counts and duration of each part, and the
+ * total duration. `budgets` holds seconds by the name of a part, or by "total".
+ */
+export function formatSummary(
+  results: readonly Result[],
+  totalSeconds: number,
+  budgets: Readonly<Record<string, number>>,
+): string[] {
+  const line = (name: string, counts: string, seconds: number): string => {
+    const budget = budgets[name]
+    const limit = budget === undefined ? '' : ` of ${budget}${seconds > budget ? ', OVER BUDGET' : ''}`
+    return `  ${name.padEnd(14)}${counts.padEnd(32)}${seconds.toFixed(1).padStart(7)} s${limit}`
+  }
   return [
     ...results.flatMap(({ name, failures = [] }) => failures.map((f) => `FAILED ${name}: ${f}`)),
-    ...results.map(
-      (result) =>
-        `  ${result.name.padEnd(14)}${formatCounts(result).padEnd(32)}${result.seconds.toFixed(1).padStart(7)} s`,
-    ),
+    ...results.map((result) => line(result.name, formatCounts(result), result.seconds)),
+    line('total', '', totalSeconds),
   ]
 }

@@ -1,8 +1,9 @@
 /**
- * node scripts/test.ts quick|extended|long [--only a,b] [--seed N]
+ * node scripts/test.ts quick|extended|core|long [--only a,b] [--seed N]
  *
  * - quick (`npm test`): needs only Node, and takes a few minutes.
  * - extended (`npm run test:extended`): what CI runs next. Needs the tools in CONTRIBUTING.md.
+ * - core (`npm run test:core`): all planted bugs and 260 seeds, of which CI runs a fixed sample.
  * - long (`npm run test:long`): all tests at full counts, with a random seed.
  *
  * The last line is "N passed, N failed".
@@ -28,7 +29,17 @@ if (!/^\d{1,10}$/.test(seed) || Number(seed) > 2 ** 30) usage(`--seed must be 0 
 const reports = mkdtempSync(join(tmpdir(), 'quorate-test-reports-'))
 process.once('exit', () => rmSync(reports, { recursive: true, force: true }))
 
-const cores = String(availableParallelism())
+/**
+ * How long each part should take on two idle cores, in seconds, beside the parts that run with it.
+ * The summary marks a part that took longer. That is not a failure, because machines differ.
+ */
+const BUDGETS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
+  quick: { total: 240 },
+  extended: { total: 1200 },
+  core: { total: 600 },
+}
+
+const JOBS = ['--jobs', String(availableParallelism())]
 const UNIT = ['--project', 'unit', '--project', 'unit-isolated']
 const unit = vitest('unit', ...UNIT)
 const smoke = vitest('smoke', '--project', 'smoke')
@@ -38,7 +49,6 @@ const randomized: Part = {
   ...vitest('randomized', ...UNIT, '--maxWorkers', '1', ...randomizedFiles()),
   env: { QUORATE_TEST_FACTOR: '5' },
 }
-const bugs = sim('bugs', /^(found|MISSED) /, '--bugs', '--jobs', long ? cores : '1')
 /** Builds etcd's programs unless they are cached, so that no test has to wait for Go. */
 const etcdBuild: Part = {
   name: 'build:etcd',
@@ -74,17 +84,19 @@ const SUITES: Readonly<Record<string, readonly Stage[]>> = {
     [[smoke], [simSeeds(10)]],
     [[unit]],
   ],
-  // Tests that use real processes spend much of their time waiting. CPU-bound tests run alongside
-  // them at a low priority.
+  // Tests that use real processes spend much of their time waiting, so two tracks of them run at
+  // once. CPU-bound tests run alongside them at a low priority.
   extended: [
     [[etcdBuild], [script('check:site')]],
     [
-      [integration, chaos, strictChaos, upgrade, etcd],
-      [simSeeds(260), bugs, randomized].map(lowPriority),
+      [integration],
+      [etcd, upgrade, strictChaos, chaos],
+      [simSeeds(40), bugs('--within', '50'), randomized].map(lowPriority),
     ],
   ],
+  core: [[[simSeeds(260, ...JOBS), bugs(...JOBS)]]],
   long: [
-    [[etcdBuild, unit, smoke, integration, simSeeds(10_000, '--jobs', cores), bugs]],
+    [[etcdBuild, unit, smoke, integration, simSeeds(10_000, ...JOBS), bugs(...JOBS)]],
     [[chaos, strictChaos, upgrade, etcd]],
   ],
 }
@@ -107,7 +119,7 @@ const env = {
   NO_COLOR: '1',
 }
 const results = await runStages(chosen, { env, print: console.log })
-console.log(['', ...formatSummary(results)].join('\n'))
+console.log(['', ...formatSummary(results, process.uptime(), BUDGETS[suite] ?? {})].join('\n'))
 const failing = results.filter(({ failed }) => failed > 0)
 if (failing.length > 0) {
   const command = suite === 'quick' ? 'npm test' : `npm run test:${suite}`
@@ -154,6 +166,10 @@ function sim(name: string, progress: RegExp, ...args: string[]): Part {
 
 function simSeeds(count: number, ...args: string[]): Part {
   return sim('sim', /^\d+ seeds in /, '--from', seed, '--seeds', String(count), ...args)
+}
+
+function bugs(...args: string[]): Part {
+  return sim('bugs', /^(found|MISSED|stale) /, '--bugs', ...args)
 }
 
 function randomizedFiles(): string[] {

@@ -1,6 +1,6 @@
 /** The test runner never reports success for a part that failed or ran nothing. */
 import { expect, test } from 'vitest'
-import { type Part, runStages } from '../../scripts/test-runner.ts'
+import { formatSummary, type Part, runStages } from '../../scripts/test-runner.ts'
 
 const node = (code: string): Part['command'] => [process.execPath, '-e', code]
 
@@ -38,4 +38,14 @@ test('shows the progress of a passing part and all output of a failing one, and 
   expect(printed).toContain('reason')
   expect(printed).toContain('[b] step 1')
   expect(printed).not.toContain('detail')
+})
+
+test('the summary shows each duration against its budget', () => {
+  const results = ['fast', 'slow'].map((name) => ({ name, passed: 1, failed: 0, seconds: 10 }))
+  const lines = formatSummary(results, 20, { fast: 11, slow: 9 })
+  expect(lines.map((line) => line.trim().replace(/ +/g, ' '))).toEqual([
+    'fast 1 passed 10.0 s of 11',
+    'slow 1 passed 10.0 s of 9, OVER BUDGET',
+    'total 20.0 s',
+  ])
 })

@@ -51,6 +51,7 @@ export async function huntBugs(bugs: readonly Bug[], options: HuntOptions): Prom
     ? (JSON.parse(readFileSync(RECORDED, 'utf8')) as Record<string, number>)
     : {}
   let found = 0
+  let stale = 0
   const huntBug = async (bug: Bug): Promise<void> => {
     const startedAt = performance.now()
     const known = recorded[bug.name]
@@ -60,6 +61,7 @@ export async function huntBugs(bugs: readonly Bug[], options: HuntOptions): Prom
     const took = ((performance.now() - startedAt) / 1000).toFixed(1)
     if (seed !== null) {
       found++
+      if (seed !== known) stale++
       recorded[bug.name] = seed
       console.log(
         `found  ${bug.name}: seed ${seed} of at most ${bug.within}, ${took} s: ${violation.slice(0, 160)}`,
@@ -80,7 +82,8 @@ export async function huntBugs(bugs: readonly Bug[], options: HuntOptions): Prom
     const inOrder = BUGS.filter(({ name }) => recorded[name] !== undefined)
     const seeds = Object.fromEntries(inOrder.map(({ name }) => [name, recorded[name]]))
     writeFileSync(RECORDED, `${JSON.stringify(seeds, null, 2)}\n`)
-  }
+  } else if (stale > 0)
+    console.log(`stale seeds: ${stale}. To record them: npm run sim -- --bugs --record --jobs 2`)
   console.log(`${found} passed, ${bugs.length - found} failed`)
   return found === bugs.length
 }

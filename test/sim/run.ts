@@ -1,11 +1,12 @@
 /**
  * Usage: node test/sim/run.ts [--seeds N] [--from S] [--every N] [--jobs N] [--keep-going] [--nodes
- * 3|5] [--seconds V] [--trace] [--twice] [--bug NAME] [--bugs [--record]]
+ * 3|5] [--seconds V] [--trace] [--twice] [--bug NAME] [--bugs [--within N] [--record]]
  *
  * Each seed is one run. If a run fails, its seed and the command to replay it are printed.
  * Even-numbered seeds enable one-round commits. To run only those seeds, pass `--from 2 --every 2`.
- * `--jobs` distributes the seeds or bugs across processes. The last line of output is "N passed, N
- * failed".
+ * `--jobs` distributes the seeds or bugs across processes. `--within` selects the bugs that take at
+ * most N seeds to find, which bounds the search if a recorded seed is stale. The last line of output
+ * is "N passed, N failed".
  */
 import { enableCompileCache } from 'node:module'
 import { parseArgs } from 'node:util'
@@ -31,6 +32,7 @@ const { values } = parseArgs({
     'keep-going': { type: 'boolean', default: false },
     bug: { type: 'string' },
     bugs: { type: 'boolean', default: false },
+    within: { type: 'string', default: 'Infinity' },
     record: { type: 'boolean', default: false },
     toy: { type: 'string' },
     /** Set in a child process, which reports its statistics to the parent. */
@@ -66,7 +68,8 @@ async function runHere(): Promise<RunStats> {
 
 if (values.bugs) {
   const { huntBugs } = await import('./hunt.ts')
-  const bugs = values.bug === undefined ? BUGS : [findBug(values.bug)]
+  const selected = BUGS.filter(({ within }) => within <= Number(values.within))
+  const bugs = values.bug === undefined ? selected : [findBug(values.bug)]
   const { record, toy } = values
   const found = await huntBugs(bugs, { seconds: values.seconds, record, jobs, toy })
   process.exitCode = found ? 0 : 1
