@@ -101,7 +101,8 @@ export function formatSummary(
 ): string[] {
   const line = (name: string, counts: string, seconds: number): string => {
     const budget = budgets[name]
-    const limit = budget === undefined ? '' : ` of ${budget}${seconds > budget ? ', OVER BUDGET' : ''}`
+    const limit =
+      budget === undefined ? '' : ` of ${budget}${seconds > budget ? ', OVER BUDGET' : ''}`
     return `  ${name.padEnd(14)}${counts.padEnd(32)}${seconds.toFixed(1).padStart(7)} s${limit}`
   }
   return [

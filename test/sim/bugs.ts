@@ -558,6 +558,13 @@ export const BUGS: readonly Bug[] = [
     ],
   },
   bug(
+    'mark a rejection before the log as recorded',
+    400,
+    'member/api/dispatch.ts',
+    'send(audited)',
+    'send({ ...audited, recorded: true })',
+  ),
+  bug(
     'record a stale auth revision as the result of a request ID',
     100,
     'member/apply/applier.ts',

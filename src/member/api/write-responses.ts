@@ -72,7 +72,7 @@ export class WriteResponses {
       for (const r of write.replies) r.working?.()
     }
     if (outcome.error !== null) {
-      reply(rejectedWrite(outcome.error))
+      reply(rejectedWrite(outcome.error, true))
       return
     }
     const respond = (): void =>
@@ -111,9 +111,11 @@ export class WriteResponses {
     request: EntryRequest,
     permission: AuthResult,
   ): void {
-    const error = resultToError(permission) ?? resultToError(recent.result)
+    // A denial only describes this attempt. The earlier one may have succeeded.
+    const denial = resultToError(permission)
+    const error = denial ?? resultToError(recent.result)
     if (error !== null) {
-      for (const r of write.replies) r(rejectedWrite(error))
+      for (const r of write.replies) r(rejectedWrite(error, denial === null))
       return
     }
     if (isStateRequest(request)) {
@@ -157,15 +159,18 @@ export class WriteResponses {
    */
   #respondStateChange(write: PendingWrite, result: number, request: StateRequest): void {
     if (write.replies.length === 0) return
+    const reply: Reply = (response) => {
+      for (const r of write.replies) r(response.code ? { ...response, recorded: true } : response)
+    }
     if (request.kind === 'clusters') {
-      this.#clusterCalls.respond(write, request, result)
+      this.#clusterCalls.respond({ replies: [reply] }, request, result)
       return
     }
     const response =
       request.kind === 'alarm' || request.kind === 'downgrade' || request.kind === 'raiseFormat'
         ? this.#maintenance.buildResponse(request, result)
         : this.#settleCalls.buildResponse(request)
-    for (const reply of write.replies) reply(response)
+    reply(response)
   }
 }
 
@@ -173,10 +178,10 @@ export class WriteResponses {
  * Returns the response for a rejected write. If the auth revision changed after the call arrived,
  * another attempt may have been applied or may still be, so the outcome is unknown.
  */
-function rejectedWrite(error: EtcdError): CallResponse {
+function rejectedWrite(error: EtcdError, recorded: boolean): CallResponse {
   return error.reason === 'authOldRevision'
     ? { ...errorResponse(error), unknown: true }
-    : errorResponse(error)
+    : { ...errorResponse(error), recorded }
 }
 
 /**
@@ -185,7 +190,7 @@ function rejectedWrite(error: EtcdError): CallResponse {
  */
 function appliedWithoutResponse(error: EtcdError): CallResponse {
   return error.code === Code.ResourceExhausted
-    ? errorResponse(Errors.writeResponseTooLarge())
+    ? { ...errorResponse(Errors.writeResponseTooLarge()), recorded: true }
     : { ...errorResponse(error), unknown: true }
 }
 

@@ -2759,6 +2759,9 @@ export namespace quorate {
             /** CallResponse unknown. */
             unknown: boolean;
 
+            /** CallResponse recorded. */
+            recorded: boolean;
+
             /** CallResponse deferred. */
             deferred: boolean;
 
@@ -2827,6 +2830,9 @@ export namespace quorate {
 
                 /** CallResponse unknown */
                 unknown?: (boolean|null);
+
+                /** CallResponse recorded */
+                recorded?: (boolean|null);
 
                 /** CallResponse deferred */
                 deferred?: (boolean|null);

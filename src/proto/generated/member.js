@@ -6873,6 +6873,7 @@ export const quorate = $root.quorate = (() => {
              * @property {Uint8Array|null} [body] CallResponse body
              * @property {Uint8Array|null} [next] CallResponse next
              * @property {boolean|null} [unknown] CallResponse unknown
+             * @property {boolean|null} [recorded] CallResponse recorded
              * @property {boolean|null} [deferred] CallResponse deferred
              * @property {number|null} [size] CallResponse size
              * @property {boolean|null} [working] CallResponse working
@@ -6953,6 +6954,14 @@ export const quorate = $root.quorate = (() => {
              * @instance
              */
             CallResponse.prototype.unknown = false;
+
+            /**
+             * CallResponse recorded.
+             * @member {boolean} recorded
+             * @memberof quorate.member.CallResponse
+             * @instance
+             */
+            CallResponse.prototype.recorded = false;
 
             /**
              * CallResponse deferred.
@@ -7068,6 +7077,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 9, wireType 0 =*/72).bool(message.deferred);
                 if (message.size != null && $Object.hasOwnProperty.call(message, "size") && message.size !== 0)
                     writer.uint32(/* id 10, wireType 0 =*/80).uint32(message.size);
+                if (message.recorded != null && $Object.hasOwnProperty.call(message, "recorded") && message.recorded !== false)
+                    writer.uint32(/* id 11, wireType 0 =*/88).bool(message.recorded);
                 if (message.commitMs != null && $Object.hasOwnProperty.call(message, "commitMs") && message.commitMs !== 0)
                     writer.uint32(/* id 40, wireType 0 =*/320).uint32(message.commitMs);
                 if (message.readIndexMs != null && $Object.hasOwnProperty.call(message, "readIndexMs") && message.readIndexMs !== 0)
@@ -7167,6 +7178,15 @@ export const quorate = $root.quorate = (() => {
                                 message.unknown = value;
                             else
                                 delete message.unknown;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.recorded = value;
+                            else
+                                delete message.recorded;
                             continue;
                         }
                     case 9: {

@@ -1,7 +1,6 @@
 /**
  * Handles failover between members for a unary call. A write is resent with the same request ID and
- * marked as a retry, so it is applied at most once. If no attempt returns a definite result and the
- * write may have been applied, the response reports an unknown outcome.
+ * marked as a retry, so it is applied at most once.
  */
 import { Code, Errors, errorFields } from '../../errors.ts'
 import { MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
@@ -20,7 +19,6 @@ const RETRIES: RetryPolicy = { maxAttempts: 4, pauseMs: backoffMs }
 const MAX_AGE_MS = 2 ** 32 - 1
 
 const TIMEOUT: CallResponse = errorFields('timeout')
-const UNKNOWN: FailoverResult = { response: { ...TIMEOUT, unknown: true } }
 
 /** The result of a call after failover. */
 export interface FailoverResult {
@@ -30,9 +28,11 @@ export interface FailoverResult {
   readonly notCreated?: boolean
   /** Whether every voter that was tried reported that it has stopped. */
   readonly allStopped?: boolean
-  /** Whether an earlier attempt may have been applied. */
-  readonly maybeApplied?: boolean
+  /** Whether an attempt may have been applied without its result being known. */
+  readonly maybeApplied: boolean
 }
+
+type Stop = Omit<FailoverResult, 'maybeApplied'>
 
 /**
  * Tries the members in order until one returns a definite result. `firstSentAt` is the earliest
@@ -69,7 +69,7 @@ export async function callWithFailover(
     }
     return attempts.onOutcome(outcome, address)
   })
-  return result ?? attempts.finalResult()
+  return { ...(result ?? attempts.finalResult()), maybeApplied: attempts.maybeApplied }
 }
 
 /**
@@ -86,13 +86,13 @@ function attemptTimeout({ remainingMs, membersLeft }: MemberAttempt): number {
 
 /** Tracks the attempts of one call and decides whether to fail over. */
 class CallAttempts {
+  /** See FailoverResult. */
+  maybeApplied = false
   readonly #call: Call
   readonly #addresses: readonly MemberAddress[]
   readonly #firstSentAt: number
-  readonly #isWrite: boolean
   #uninitialized = 0
   #stopped = 0
-  #maybeApplied = false
   #rejection: CallResponse | undefined
   #tooOld: CallResponse | undefined
   /** The members that have rejected an attempt as too old. */
@@ -103,14 +103,13 @@ class CallAttempts {
     this.#call = call
     this.#addresses = addresses
     this.#firstSentAt = firstSentAt
-    this.#isWrite = (call.requestId?.length ?? 0) > 0
   }
 
   /** Returns the call to send in the next attempt. */
   callFor(budget: number): Call {
     const { retry, clientAssignedId } = this.#call
     // A caller that chose the request ID may retry through another edge while this one fails over.
-    const isRetry = retry || this.#maybeApplied || (clientAssignedId && this.#attempts > 0)
+    const isRetry = retry || this.maybeApplied || (clientAssignedId && this.#attempts > 0)
     this.#attempts++
     const next = {
       ...this.#call,
@@ -124,47 +123,41 @@ class CallAttempts {
     return { ...next, sentAt, ageMs: Math.min(Math.max(0, sentAt - this.#firstSentAt), MAX_AGE_MS) }
   }
 
-  onOutcome(outcome: SendOutcome, address: MemberAddress): FailoverResult | 'lost' | 'next' {
+  onOutcome(outcome: SendOutcome, address: MemberAddress): Stop | 'lost' | 'next' {
     if (outcome.kind === 'responded') return this.#onResponse(outcome.response, address)
-    if (outcome.kind === 'rejected') {
-      return this.#isWrite && this.#maybeApplied
-        ? UNKNOWN
-        : { response: Errors.tooManyRequests().fields }
-    }
+    if (outcome.kind === 'rejected') return { response: Errors.tooManyRequests().fields }
     // Neither a retry nor another member may add to the load.
     if (outcome.kind === 'overloaded')
-      return { response: { ...Errors.overloaded().fields, unknown: this.#isWrite } }
+      return { response: { ...Errors.overloaded().fields, unknown: isWrite(this.#call) } }
     if (outcome.kind === 'unsent') return 'next'
-    this.#maybeApplied = true
+    this.maybeApplied = true
     return 'lost'
   }
 
-  #onResponse(response: CallResponse, address: MemberAddress): FailoverResult | 'lost' | 'next' {
+  #onResponse(response: CallResponse, address: MemberAddress): Stop | 'lost' | 'next' {
     const reason = reasonOf(response)
+    if (response.unknown) this.maybeApplied = true
     if (reason === 'writeTooOld') return this.#onTooOld(response, address)
-    // No other member is tried, because one that has missed the restore would serve old data.
-    if (reason === 'clusterReplacing')
-      return this.#isWrite && (this.#maybeApplied || response.unknown) ? UNKNOWN : { response }
-    // The limit applies to the whole cluster, so no other member is tried.
-    if (reason === 'writeRateLimited')
-      return { response: { ...response, unknown: response.unknown || this.#maybeApplied } }
-    if (response.unknown) this.#maybeApplied = true
-    // A member can return this error before it checks for duplicates, so the earlier attempt may
-    // still have been applied.
-    else if (this.#isWrite && this.#maybeApplied && mayPrecedeProposal(response)) return UNKNOWN
-    // The token is new to this isolate. Another member may have just issued it, so try the others.
-    else if (response.code === Code.Unauthenticated && hasUnverifiedToken(this.#call))
-      this.#rejection = response
-    // The member was promoted but has not applied that entry yet, or this edge's list is stale.
-    else if (reason === 'learnerNotSupported') this.#rejection = response
+    // No other member is tried. One that has missed the restore would serve old data, and the write
+    // limit applies to the whole cluster.
+    if (reason === 'clusterReplacing' || reason === 'writeRateLimited') return { response }
+    if (reason === 'stopped' && this.#isDecisive(address)) this.#stopped++
+    if (response.unknown) return 'next'
+    // Another member may have just issued a token that is new to this isolate. A learner may not have
+    // applied its promotion yet, or this edge's list is stale.
+    const mayBeStale =
+      (response.code === Code.Unauthenticated && hasUnverifiedToken(this.#call)) ||
+      reason === 'learnerNotSupported'
     // Passing an overloaded member's calls on to the others would multiply the load.
-    else if (response.code !== Code.Unavailable || reason === 'tooManyRequests')
-      return { response, address, maybeApplied: this.#maybeApplied }
-    else if (!decisiveMembers(this.#addresses).includes(address)) return 'next'
-    else if (reason === 'uninitialized') this.#uninitialized++
-    if (reason === 'stopped') this.#stopped++
-    if (!response.unknown) this.#rejection = response
+    const isUnavailable = response.code === Code.Unavailable && reason !== 'tooManyRequests'
+    if (!mayBeStale && !isUnavailable) return { response, address }
+    if (mayBeStale || this.#isDecisive(address)) this.#rejection = response
+    if (reason === 'uninitialized' && this.#isDecisive(address)) this.#uninitialized++
     return 'next'
+  }
+
+  #isDecisive(address: MemberAddress): boolean {
+    return decisiveMembers(this.#addresses).includes(address)
   }
 
   /**
@@ -175,22 +168,19 @@ class CallAttempts {
    */
   #onTooOld(response: CallResponse, address: MemberAddress): 'lost' | 'next' {
     this.#tooOld = response
-    this.#maybeApplied = true
     if (this.#tooOldAt.includes(address)) return 'next'
     this.#tooOldAt = [...this.#tooOldAt, address]
     return 'lost'
   }
 
   /** Returns the result to report when no member returned a definite result. */
-  finalResult(): FailoverResult {
+  finalResult(): Stop {
     const memberCount = decisiveMembers(this.#addresses).length
-    const allStopped = this.#stopped === memberCount
-    if (this.#tooOld !== undefined) return { response: this.#tooOld, maybeApplied: true }
-    if (this.#isWrite && this.#maybeApplied) return { ...UNKNOWN, allStopped }
+    if (this.#tooOld !== undefined) return { response: this.#tooOld }
     return {
       response: this.#rejection ?? TIMEOUT,
       notCreated: this.#uninitialized === memberCount,
-      allStopped,
+      allStopped: this.#stopped === memberCount,
     }
   }
 }
@@ -200,17 +190,16 @@ function hasUnverifiedToken({ token, authRequired, tokenSeen }: Call): boolean {
   return (token ?? '') !== '' && authRequired === true && tokenSeen !== true
 }
 
-/** Reports whether a member may return this error without proposing the write. */
-function mayPrecedeProposal(response: CallResponse): boolean {
-  const { code } = response
-  const reason = reasonOf(response)
-  return (
-    code === Code.ResourceExhausted ||
-    code === Code.DataLoss ||
-    code === Code.Unauthenticated ||
-    code === Code.PermissionDenied ||
-    reason === 'tooManyRequests' ||
-    // clientv3 logs in again after this error and resends the write under a new request ID.
-    reason === 'authOldRevision'
-  )
+export function isWrite({ requestId }: Call): boolean {
+  return (requestId?.length ?? 0) > 0
+}
+
+/**
+ * Returns the response for a write of which an earlier attempt may have been applied. An error that
+ * the log did not record only describes the last attempt, so the outcome is unknown. Its code is
+ * replaced too, because clientv3 resends the write under a new request ID after some errors.
+ */
+export function afterUnknownAttempt(response: CallResponse): CallResponse {
+  const isConclusive = !response.code || response.recorded || response.unknown
+  return isConclusive ? response : { ...TIMEOUT, unknown: true }
 }

@@ -21,7 +21,12 @@ import {
 } from '../identity/token-rate-limit.ts'
 import type { Call, CallResponse } from '../transport/call-batcher.ts'
 import { isServedLocally, laneOf } from '../transport/lanes.ts'
-import { callWithFailover, type FailoverResult } from './call-failover.ts'
+import {
+  afterUnknownAttempt,
+  callWithFailover,
+  type FailoverResult,
+  isWrite,
+} from './call-failover.ts'
 import type { RoutingScope } from './caller.ts'
 import { CREATION_POLL_MS, createDefaultCluster, notCreatedError } from './cluster-creation.ts'
 import {
@@ -144,6 +149,8 @@ class ClusterCall {
    * cluster, even if a newer cluster now has the same name.
    */
   readonly #continues: boolean
+  /** Whether this is a write that an attempt may have applied. */
+  #maybeApplied = false
 
   constructor(call: Call, target: Target, caller: RoutingScope, options: RoutingOptions) {
     this.#call = call
@@ -157,8 +164,13 @@ class ClusterCall {
       (method === Method.NEXT || method === Method.SNAPSHOT) && options.affinity.last !== undefined
   }
 
-  /** Finds the cluster and sends the call, repeating both if the cluster has moved. */
   async send(): Promise<CallResponse> {
+    const response = await this.#findAndSend()
+    return this.#maybeApplied ? afterUnknownAttempt(response) : response
+  }
+
+  /** Finds the cluster and sends the call, repeating both if the cluster has moved. */
+  async #findAndSend(): Promise<CallResponse> {
     let location: ClusterLocation | EtcdError | null = knownLocation(
       this.#target.cluster,
       this.#caller.env,
@@ -266,6 +278,10 @@ class ClusterCall {
     preloadPeers(call, order.slice(1), location, caller)
     const result = await pending
     if (result.address) affinity.last = result.address
+    if (result.maybeApplied && isWrite(call)) {
+      this.#maybeApplied = true
+      call.retry = true
+    }
     return this.#onResult(location, version, result)
   }
 
@@ -303,10 +319,8 @@ class ClusterCall {
     // Every member that was tried has been removed. Fetch the new membership from one of them and
     // retry.
     const { allStopped } = result
-    if (allStopped && (await refreshIfOlder(location, version, this.#caller)) && this.#hasTime) {
-      if (response.unknown) this.#call.retry = true
+    if (allStopped && (await refreshIfOlder(location, version, this.#caller)) && this.#hasTime)
       return { next: location }
-    }
     if (response.code === Code.Unavailable && !isLoadShedding(reasonOf(response)))
       this.#caller.waitUntil(recheckLocation(cluster, location, this.#caller, this.#hidesClusters))
     return result.notCreated ? this.#onNotCreated(location, response) : { response }
@@ -324,8 +338,7 @@ class ClusterCall {
     const { cluster } = this.#target
     forgetLocation(cluster, location)
     // The write may have been applied to the old cluster. It must not be repeated in the new one.
-    if (result.maybeApplied && this.#call.requestId)
-      return { response: { ...TIMEOUT, unknown: true } }
+    if (this.#maybeApplied) return { response: result.response }
     const next = await this.#find(location)
     if (next instanceof EtcdError || next.key !== location.key) return { next }
     if (this.#isHidden) return { response: await this.#decoyResponse() }
@@ -344,7 +357,7 @@ class ClusterCall {
     return failure === null ? { next: location } : { response: failure }
   }
 
-  /** An earlier attempt of a write may have been applied, even if the lookup fails now. */
+  /** The client's own earlier attempt may have been applied, even if the lookup fails now. */
   #lookupFailed({ code, fields }: EtcdError): CallResponse {
     return this.#call.retry && code === Code.Unavailable ? { ...fields, unknown: true } : fields
   }

@@ -281,7 +281,17 @@ describe('a retry', () => {
       expect(response).toMatchObject({ message: 'etcdserver: permission denied' })
       expect(response?.body ?? bytes('')).toHaveLength(0)
       expect(response?.unknown ?? false).toBe(false)
+      expect(response?.recorded ?? false, 'the first attempt succeeded').toBe(false)
     }
+  })
+
+  it('returns the recorded error of the first attempt', () => {
+    const cluster = new Cluster()
+    const request = withKey(requests.revoke(7))
+    const error = { reason: 'leaseNotFound', recorded: true }
+    expect(cluster.m1.tryCall(request)).toMatchObject(error)
+    cluster.m1.call(grant(7, 60))
+    for (const m of cluster.members) expect(m.tryCall(request)).toMatchObject(error)
   })
 
   it('reports an unknown outcome on a member that has not applied an auth change yet', () => {

@@ -226,6 +226,22 @@ describe('failover', () => {
     expect(await clusterClient(target, fake.caller).call(write(Method.PUT, 7))).toEqual(unknown)
   })
 
+  test.each(Object.entries(Code).filter(([, code]) => code !== Code.OK))(
+    'after a lost attempt, only a recorded %s error is the result of a write',
+    async (_, code) => {
+      for (const recorded of [false, true]) {
+        const fake = fakeMembers()
+        const target = newCluster()
+        const error = { code, message: 'a new kind of error', recorded }
+        fake.members.set(`${target.cluster}/m1`, broken)
+        for (const member of ['m2', 'm3'])
+          fake.members.set(`${target.cluster}/${member}`, respondWith(error))
+        const response = await clusterClient(target, fake.caller).call(write(Method.PUT, 7))
+        expect(response).toMatchObject(recorded ? error : unknown)
+      }
+    },
+  )
+
   test('retries a read on other members and returns the last error', async () => {
     const fake = fakeMembers()
     const target = newCluster()

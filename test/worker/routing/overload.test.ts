@@ -128,10 +128,12 @@ describe('with scripted members', () => {
   test('a rate-limited write is final, and unknown only after a lost attempt', async () => {
     const limited = Errors.writeRateLimited().fields
     script(respondWith(limited))
-    expect(await settled(puts(1))).toMatchObject([{ ...limited, unknown: false }])
+    const [response] = await settled(puts(1))
+    expect(response).toMatchObject(limited)
+    expect(response?.unknown).toBeFalsy()
     expect(fake.sent).toHaveLength(1)
     script(broken, ['m1'])
-    expect(await settled(puts(1))).toMatchObject([{ ...limited, unknown: true }])
+    expect(await settled(puts(1))).toMatchObject([{ unknown: true }])
   })
 
   test('a keepalive does not queue behind puts', async () => {
