@@ -33,3 +33,8 @@ export function invariant(
 export function failInvariant(text: string, a?: Detail, b?: Detail): never {
   throw new InvariantError(text, a, b)
 }
+
+/** Ends an exhaustive switch. The call does not compile if a case is missing. */
+export function assertNever(value: never): never {
+  throw new InvariantError('a switch must handle every value', value)
+}

@@ -1,8 +1,8 @@
 import { ANONYMOUS_POOL } from '../base/accounts.ts'
 import type { Owner } from '../ports.ts'
-import { quorate } from '../proto/generated/member.js'
+import type { quorate } from '../proto/generated/member.js'
+import { methodSpec } from './methods.ts'
 
-const { Method } = quorate.member
 type Call = quorate.member.ICall
 
 /**
@@ -10,8 +10,7 @@ type Call = quorate.member.ICall
  * client can still renew its leases after it has used up its share of memory.
  */
 export function callOwner(owner: Owner, method: Call['method']): Owner {
-  const isKeepAlive = method === Method.LEASE_KEEP_ALIVE || method === Method.LEASE_KEEP_ALIVES
-  return isKeepAlive ? { ...owner, priority: 'keepalive' } : owner
+  return methodSpec(method).lane === 'keepalives' ? { ...owner, priority: 'keepalive' } : owner
 }
 
 /** Returns the account that the edge has named in a call. */

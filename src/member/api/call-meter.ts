@@ -2,6 +2,7 @@
 
 import { hexOf } from '../../base/hex.ts'
 import type { Reason } from '../../errors.ts'
+import { hasFlag } from '../../etcd/methods.ts'
 import { SLOW_CALL_MS } from '../../limits.ts'
 import type { Clock, Reservation } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
@@ -25,14 +26,6 @@ const LIMITS: ReadonlyMap<string, string> = new Map<Reason, string>([
   ['noSpace', 'space'],
   ['writeRateLimited', 'writes'],
 ])
-
-/** Methods that are never logged as slow, because they are internal or are expected to block. */
-const SLOW_LOG_EXEMPT: readonly quorate.member.Method[] = [
-  Method.CHECK,
-  Method.CREATE,
-  Method.DEFRAGMENT,
-  Method.METRICS,
-]
 
 export class CallMeter {
   readonly #counters: Counters
@@ -68,7 +61,7 @@ export class CallMeter {
     }
     waits.count(this.#counters)
     const method = call.method ?? Method.METHOD_UNSPECIFIED
-    if (ms >= SLOW_CALL_MS && !SLOW_LOG_EXEMPT.includes(method)) {
+    if (ms >= SLOW_CALL_MS && !hasFlag(method, 'noSlowLog')) {
       this.#logger.throttled('warn', 'slow call', {
         method: Method[method]?.toLowerCase(),
         ms,

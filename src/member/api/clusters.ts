@@ -4,11 +4,13 @@
  */
 
 import { textOf } from '../../base/bytes.ts'
+import { assertNever } from '../../base/invariant.ts'
 import type { ClusterList, ClusterRecord } from '../../cluster/list.ts'
 import { decodeListChange, encodeList, encodeListChange } from '../../cluster/list-wire.ts'
 import { clusterJurisdiction } from '../../cluster/membership.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, EtcdError } from '../../errors.ts'
+import type { MethodOf } from '../../etcd/methods.ts'
 import { WIPE_WAIT_MS } from '../../limits.ts'
 import type { Clock } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
@@ -41,7 +43,7 @@ export class ClusterCalls {
   }
 
   /** Handles one call within a turn. Errors are either thrown or passed to `reply`. */
-  handle(call: Call, body: Uint8Array, reply: Reply): void {
+  handle(call: Call, method: MethodOf<'clusters'>, body: Uint8Array, reply: Reply): void {
     if (this.#replica.identity.clusterName !== DEFAULT_CLUSTER) {
       throw new EtcdError(
         Code.FailedPrecondition,
@@ -49,20 +51,23 @@ export class ClusterCalls {
       )
     }
     this.#context.requireState()
-    switch (call.method) {
+    switch (method) {
       case Method.CLUSTER_FIND:
         this.#list(call, body, reply)
         return
       case Method.CLUSTER_LIST:
         this.#context.read(call, true, reply, () => this.#list(call, body, reply))
         return
-      default: {
+      case Method.CLUSTER_CHANGE: {
         const change = decodeListChange(body)
         // Deriving the cluster ID from the request ID makes it unique, and stable across retries.
         const id = clusterId(deriveMemberId(requireRequestId(call)))
         const logged = encodeListChange(change.kind === 'create' ? { ...change, id } : change)
-        this.#context.write(call, Method.CLUSTER_CHANGE, logged, reply)
+        this.#context.write(call, method, logged, reply)
+        return
       }
+      default:
+        assertNever(method)
     }
   }
 

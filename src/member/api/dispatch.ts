@@ -1,10 +1,12 @@
 /** The entry point for etcd API calls on a member. */
 
 import { ANONYMOUS_PRINCIPAL, AuthResult, type Principal } from '../../auth/index.ts'
+import { assertNever } from '../../base/invariant.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { accountOf } from '../../etcd/call-owner.ts'
 import * as convert from '../../etcd/convert.ts'
 import { decodeRollback } from '../../etcd/history.ts'
+import { hasFlag, type MethodOf, methodSpec, type Route } from '../../etcd/methods.ts'
 import { MAX_APPLY_LAG, MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { checkMessage, isReadOnly, type RecentEntry, resultToError } from '../../mvcc/index.ts'
 import type { Clock, Host, Memory, Random, Sql } from '../../ports.ts'
@@ -32,7 +34,6 @@ import type { HandlerContext } from './context.ts'
 import { LeaseCalls, prepareGrant } from './lease.ts'
 import { Maintenance } from './maintenance.ts'
 import { changeMembers } from './members.ts'
-import { methodRule, SAFE_MODE_METHODS } from './methods.ts'
 import { ReadCalls } from './reads.ts'
 import { scopedRequestId } from './request-id.ts'
 import { SettleCalls } from './settle.ts'
@@ -41,7 +42,6 @@ import { StatusCalls } from './status.ts'
 import { WriteResponses } from './write-responses.ts'
 
 const Method = quorate.member.Method
-type Method = quorate.member.Method
 type Call = IncomingCall
 const EMPTY = new Uint8Array(0)
 
@@ -172,29 +172,26 @@ export class CallDispatcher {
   }
 
   #admit(call: Call, reply: Reply): void {
-    if (
-      call.authRequired &&
-      methodRule(call.method ?? Method.METHOD_UNSPECIFIED)?.allowUnauthenticated !== true
-    ) {
+    if (call.authRequired && !hasFlag(call.method, 'unauthenticated')) {
       this.#requireState()
       this.#replica.access.admit(call)
     }
-    if (!SAFE_MODE_METHODS.has(call.method ?? 0)) this.#rejectInSafeMode(call)
+    if (!hasFlag(call.method, 'safeMode')) this.#rejectInSafeMode(call)
     this.#dispatch(call, reply)
   }
 
   #dispatch(incoming: Call, reply: Reply): void {
     const { access } = this.#replica
-    const method = incoming.method ?? Method.METHOD_UNSPECIFIED
-    const rule = methodRule(method)
-    if (rule?.withoutState !== true) this.#requireState()
+    const spec = methodSpec(incoming.method)
+    if (!hasFlag(incoming.method, 'withoutState')) this.#requireState()
     const call = this.#scoped(incoming)
-    if (rule === undefined)
+    if (spec.handler === null)
       throw new EtcdError(Code.Unimplemented, 'quorate: this member does not support the method')
-    if (rule.access === 'root') access.requireRoot(call)
-    else if (rule.access === 'user') access.requireUser(call)
+    if (spec.access === 'root') access.requireRoot(call)
+    else if (spec.access === 'user') access.requireUser(call)
     const body = call.body ?? EMPTY
-    switch (rule.handler) {
+    const { handler, method } = { handler: spec.handler, method: call.method } as Route
+    switch (handler) {
       case 'write':
         this.#write(
           call,
@@ -222,7 +219,7 @@ export class CallDispatcher {
         const recent = this.#replica.store.recent(requireRequestId(call))
         const { since } = this.#attemptBounds(call, recent)
         const bounds = { since, deadline: this.#deadline(call) }
-        changeMembers(this.#replica, call, body, bounds, this.#header(revision(0)), reply)
+        changeMembers(this.#replica, call, method, body, bounds, this.#header(revision(0)), reply)
         return
       }
       case 'status':
@@ -232,7 +229,10 @@ export class CallDispatcher {
         this.#settleCalls.handle(call, method, body, reply)
         return
       case 'clusters':
-        this.#clusterCalls.handle(call, body, reply)
+        this.#clusterCalls.handle(call, method, body, reply)
+        return
+      default:
+        assertNever(handler)
     }
   }
 
@@ -247,7 +247,7 @@ export class CallDispatcher {
     else start()
   }
 
-  #handleKeys(call: Call, method: Method, body: Uint8Array, reply: Reply): void {
+  #handleKeys(call: Call, method: MethodOf<'keys'>, body: Uint8Array, reply: Reply): void {
     if (method === Method.RANGE) this.#readCalls.range(body, call, reply)
     else if (method === Method.HASH_KV)
       this.#readCalls.hash(revision(convert.decodeHashKV(body)), reply)
@@ -257,12 +257,12 @@ export class CallDispatcher {
       if (!request.dryRun) reserveRollback(call)
       if (request.dryRun) this.#readCalls.dryRun(request, call, reply)
       else this.#write(call, method, body, reply)
-    } else {
+    } else if (method === Method.TXN) {
       const request = convert.decodeTxn(body)
       reserveOperations(call, request)
       if (isReadOnly(request)) this.#readCalls.txn(request, call, reply)
       else this.#write(call, method, body, reply)
-    }
+    } else assertNever(method)
   }
 
   /**

@@ -1,8 +1,9 @@
 /** Handles the Lease calls that do not write, and prepares lease grants for the log. */
 
-import { invariant } from '../../base/invariant.ts'
+import { assertNever } from '../../base/invariant.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
 import * as convert from '../../etcd/convert.ts'
+import type { MethodOf } from '../../etcd/methods.ts'
 import { MAX_LEASE_TTL, MIN_LEASE_TTL } from '../../limits.ts'
 import type { Clock, Memory } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
@@ -16,7 +17,6 @@ import type { IncomingCall } from './call-meter.ts'
 import type { HandlerContext } from './context.ts'
 
 const Method = quorate.member.Method
-type Method = quorate.member.Method
 const EMPTY = new Uint8Array(0)
 /** The memory used by a lease ID, and the overhead of a key. */
 const ID_BYTES = 40
@@ -70,7 +70,7 @@ export class LeaseCalls {
   }
 
   /** Handles one call within a turn. Errors are either thrown or passed to `reply`. */
-  handle(call: IncomingCall, method: Method, body: Uint8Array, reply: Reply): void {
+  handle(call: IncomingCall, method: MethodOf<'lease'>, body: Uint8Array, reply: Reply): void {
     const { access } = this.#replica
     switch (method) {
       case Method.LEASE_TIME_TO_LIVE:
@@ -93,7 +93,7 @@ export class LeaseCalls {
         )
         return
       default:
-        invariant(false, 'unexpected lease method')
+        assertNever(method)
     }
   }
 

@@ -3,7 +3,7 @@
  * defragmentation.
  */
 
-import { invariant } from '../../base/invariant.ts'
+import { assertNever, invariant } from '../../base/invariant.ts'
 import { Errors } from '../../errors.ts'
 import {
   AlarmAction,
@@ -17,13 +17,13 @@ import {
   encodeDowngradeResponse,
   encodeHashResponse,
 } from '../../etcd/maintenance.ts'
+import type { MethodOf } from '../../etcd/methods.ts'
 import { MAX_ALARMS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { decodeMessage } from '../../proto/wire.ts'
 import { revision } from '../../types.ts'
 import { ETCD_CLUSTER_VERSION } from '../../version.ts'
 import { FlagsResult } from '../apply/flags.ts'
-import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { EntryRequest } from '../storage/log-entry.ts'
 import { type CallResponse, errorResponse, type Reply } from '../turn/reply.ts'
@@ -43,7 +43,7 @@ export class Maintenance {
   }
 
   /** Handles one call within a turn. */
-  handle(call: Call, method: PendingWrite['method'], reply: Reply): void {
+  handle(call: Call, method: MethodOf<'maintenance'>, reply: Reply): void {
     const body = call.body ?? EMPTY
     switch (method) {
       case Method.ALARM:
@@ -72,7 +72,7 @@ export class Maintenance {
         })
         return
       default:
-        invariant(false, 'unexpected maintenance method')
+        assertNever(method)
     }
   }
 

@@ -13,6 +13,7 @@ import {
   encodeMemberChangeResponse,
 } from '../../etcd/cluster.ts'
 import type { EtcdMember, Header } from '../../etcd/convert.ts'
+import type { MethodOf } from '../../etcd/methods.ts'
 import { MAX_LEARNERS, MEMBER_CHANGE_BYTES } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { type MemberId, memberId, type RequestId } from '../../types.ts'
@@ -44,6 +45,7 @@ export function toEtcdMember(m: MemberInfo): EtcdMember {
 export function changeMembers(
   replica: Replica,
   call: quorate.member.ICall,
+  method: MethodOf<'members'>,
   body: Uint8Array,
   { since, deadline }: Pick<PendingChange, 'since' | 'deadline'>,
   header: Header,
@@ -56,7 +58,7 @@ export function changeMembers(
     return
   }
   const id = requireRequestId(call)
-  const change = parseMemberChange(replica, call.method ?? Method.METHOD_UNSPECIFIED, body, id)
+  const change = parseMemberChange(replica, method, body, id)
   const respond = (): void => {
     const members = replica.membership.members.map(toEtcdMember)
     const added = change.kind === 'add' ? addedMember(replica.membership, change.member, id) : null
@@ -89,7 +91,7 @@ function addedMember(
 
 function parseMemberChange(
   replica: Replica,
-  method: quorate.member.Method,
+  method: MethodOf<'members'>,
   body: Uint8Array,
   request: RequestId,
 ): MemberChange {
@@ -100,7 +102,7 @@ function parseMemberChange(
       return { kind: 'promote', id }
     case Method.MEMBER_UPDATE:
       return { kind: 'update', id, peerURLs }
-    default:
+    case Method.MEMBER_REMOVE:
       return { kind: 'remove', id }
   }
 }

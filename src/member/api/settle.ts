@@ -1,8 +1,9 @@
 /** A member's part in settled writes. See docs/internals/settle.md. */
 
-import { invariant } from '../../base/invariant.ts'
+import { assertNever } from '../../base/invariant.ts'
 import type { MemberInfo } from '../../cluster/membership.ts'
 import { Errors } from '../../errors.ts'
+import type { MethodOf } from '../../etcd/methods.ts'
 import {
   encodeCacheLifetimeResponse,
   encodeMemberForgetResponse,
@@ -21,7 +22,6 @@ import type { IncomingCall } from './call-meter.ts'
 import type { HandlerContext } from './context.ts'
 
 const { Method, SettleGoal, SettleStatus } = quorate.member
-type Method = quorate.member.Method
 type SettleGoal = quorate.member.SettleGoal
 
 export class SettleCalls {
@@ -34,7 +34,7 @@ export class SettleCalls {
   }
 
   /** Handles one call within a turn. Errors are either thrown or passed to `reply`. */
-  handle(call: IncomingCall, method: Method, body: Uint8Array, reply: Reply): void {
+  handle(call: IncomingCall, method: MethodOf<'settle'>, body: Uint8Array, reply: Reply): void {
     const { identity } = this.#replica
     const write = (): void => this.#context.write(call, method, body, reply)
     switch (method) {
@@ -61,7 +61,7 @@ export class SettleCalls {
         this.#whenFinalized(call, 'forgetting a member', reply, write)
         return
       default:
-        invariant(false, 'unexpected settlement method')
+        assertNever(method)
     }
   }
 

@@ -1,10 +1,11 @@
 /** Handles the status, member list, metrics, events and health check calls. */
 import { textOf } from '../../base/bytes.ts'
-import { invariant } from '../../base/invariant.ts'
+import { assertNever } from '../../base/invariant.ts'
 import { memberAddresses } from '../../cluster/membership.ts'
 import { Code, Errors } from '../../errors.ts'
 import * as convert from '../../etcd/convert.ts'
 import { AlarmType, alarmTypeName } from '../../etcd/maintenance.ts'
+import type { MethodOf } from '../../etcd/methods.ts'
 import type { Clock, Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { NO_MEMBER, revision } from '../../types.ts'
@@ -17,7 +18,6 @@ import type { HandlerContext } from './context.ts'
 import { toEtcdMember } from './members.ts'
 
 const Method = quorate.member.Method
-type Method = quorate.member.Method
 
 /** The reason that a member aborts with when the owner restarts it. */
 export const RESTART_REASON = 'restarted through the admin API'
@@ -47,7 +47,7 @@ export class StatusCalls {
   }
 
   /** Handles one call within a turn. Errors are either thrown or passed to `reply`. */
-  handle(call: IncomingCall, method: Method, body: Uint8Array, reply: Reply): void {
+  handle(call: IncomingCall, method: MethodOf<'status'>, body: Uint8Array, reply: Reply): void {
     const { access, isLearner, membership } = this.#replica
     switch (method) {
       case Method.STATUS:
@@ -80,7 +80,7 @@ export class StatusCalls {
         this.#check(textOf(body), call, reply)
         return
       default:
-        invariant(false, 'unexpected status method')
+        assertNever(method)
     }
   }
 

@@ -7,6 +7,7 @@
 import { compareBytes, concat } from '../../base/bytes.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { decodeHistory, decodeRollback } from '../../etcd/history.ts'
+import { hasFlag } from '../../etcd/methods.ts'
 import {
   decodeDeleteRange,
   decodeLeaseKeepAlive,
@@ -140,15 +141,6 @@ function decodeLeaseKeys(response: Uint8Array): Uint8Array[] {
   return keys
 }
 
-/** Calls that use neither keys nor an existing lease. */
-const WITHOUT_KEYS: readonly Method[] = [
-  Method.LEASE_GRANT,
-  Method.AUTH_ADMIT,
-  Method.NEXT,
-  Method.HOLD,
-  Method.SETTLE,
-]
-
 /** Checks that requests only access keys with a given prefix. */
 class PrefixChecker {
   readonly #prefix: Uint8Array
@@ -189,7 +181,7 @@ class PrefixChecker {
       case Method.LEASE_KEEP_ALIVES:
         return decodeMessage(quorate.member.Keepalives, body).messages.map(decodeLeaseKeepAlive)
       default:
-        if (WITHOUT_KEYS.includes(method)) return []
+        if (hasFlag(method, 'keyless')) return []
         throw this.#deniedError()
     }
   }

@@ -6,6 +6,7 @@ import { type ClusterRecord, noSuchCluster } from '../../cluster/list.ts'
 import { decodeList } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, Errors, EtcdError, errorFields } from '../../errors.ts'
+import { hasFlag } from '../../etcd/methods.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { VerifiedUser } from '../context/contract.ts'
 import type { Call, CallResponse } from '../transport/call-batcher.ts'
@@ -118,12 +119,7 @@ export function maskError(error: EtcdError, authRequired: boolean): EtcdError {
 
 /** Reports whether the method is part of a password check, which has its own rate limit. */
 export function isPasswordMethod(method: Call['method']): boolean {
-  return (
-    method === Method.AUTH_RECORD ||
-    method === Method.AUTHENTICATE ||
-    method === Method.AUTH_RIGHT ||
-    method === Method.AUTH_WRONG
-  )
+  return hasFlag(method, 'password')
 }
 
 /**

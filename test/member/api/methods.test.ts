@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import { methodRule } from '../../../src/member/api/methods.ts'
+import { hasFlag, methodSpec } from '../../../src/etcd/methods.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 
 const Method = quorate.member.Method
 /** Methods that are handled before the caller is identified, or that only members use. */
-const WITHOUT_RULE = [
+const WITHOUT_HANDLER = [
   'METHOD_UNSPECIFIED',
   'CREATE',
   'RESTORE',
@@ -16,19 +16,16 @@ const WITHOUT_RULE = [
   'CONFIRM_REMOVAL',
 ]
 
-test('every client-facing method has an access rule', () => {
+test('every client-facing method has a handler', () => {
   const without = Object.entries(Method)
-    .filter(([, method]) => typeof method === 'number' && methodRule(method) === undefined)
+    .filter(([, method]) => typeof method === 'number' && methodSpec(method).handler === null)
     .map(([name]) => name)
-  expect(without.sort()).toEqual(WITHOUT_RULE.toSorted())
+  expect(without.sort()).toEqual(WITHOUT_HANDLER.toSorted())
 })
 
 test('if authentication is required, anonymous clients can only log in and check health or metrics', () => {
   const allowed = Object.entries(Method)
-    .filter(
-      ([, method]) =>
-        typeof method === 'number' && methodRule(method)?.allowUnauthenticated === true,
-    )
+    .filter(([, method]) => typeof method === 'number' && hasFlag(method, 'unauthenticated'))
     .map(([name]) => name)
   expect(allowed.sort()).toEqual([
     'AUTHENTICATE',
