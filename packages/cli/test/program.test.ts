@@ -275,6 +275,6 @@ test('get --stream does not request a page until the previous one has been read'
 })
 
 test('names the command in the error if it cannot be spawned', async () => {
-  const call = runCommand(['true'], { LONG: 'x'.repeat(3_000_000) })
+  const call = runCommand(['true'], { env: { LONG: 'x'.repeat(3_000_000) } })
   await expect(call).rejects.toThrow(/^true: /)
 })

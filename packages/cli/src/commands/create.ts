@@ -1,5 +1,4 @@
 /** Creates an app from the template, installs its dependencies and starts it. */
-import { spawn } from 'node:child_process'
 import { mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import type { Command } from 'commander'
@@ -12,6 +11,7 @@ import { write } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
 import { usageError } from '../ranges.ts'
 import { withDeferredSignals } from '../signals.ts'
+import { runCommand } from '../spawn.ts'
 
 interface CreateOptions {
   readonly embedded?: boolean
@@ -64,7 +64,7 @@ async function create(dir: string, { embedded, install, start }: CreateOptions):
       if (!install) return
       warn(`Installing dependencies with ${manager}\n`)
       const flags = manager === 'npm' ? ['--loglevel=error', '--no-audit', '--no-fund'] : []
-      if ((await run(manager, ['install', ...flags], app, signal)) !== 0)
+      if ((await runCommand([manager, 'install', ...flags], { cwd: app, signal })) !== 0)
         throw new CommandError(
           `${manager} install failed, so the app was removed`,
           undefined,
@@ -81,7 +81,7 @@ async function create(dir: string, { embedded, install, start }: CreateOptions):
   if (!(start ?? (install && process.stdin.isTTY))) return
   warn('Starting it now. Press Ctrl-C to stop.\n')
   process.exitCode = await withDeferredSignals((signal) =>
-    run(manager, ['run', 'dev'], app, signal),
+    runCommand([manager, 'run', 'dev'], { cwd: app, signal }),
   )
 }
 
@@ -97,13 +97,4 @@ function claim(app: string): () => void {
   } catch (error) {
     throw fileError(app, error)
   }
-}
-
-/** Runs a program in the terminal, and returns its exit code. `signal` sends it SIGTERM. */
-function run(program: string, args: string[], cwd: string, signal: AbortSignal): Promise<number> {
-  return new Promise((done, fail) => {
-    spawn(program, args, { cwd, signal, stdio: 'inherit' })
-      .on('error', ({ message }) => signal.aborted || fail(new CommandError(message)))
-      .on('close', (code) => done(code ?? 1))
-  })
 }

@@ -1,8 +1,6 @@
 /** Runs a local cluster. */
-import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
-import { constants } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
@@ -14,6 +12,7 @@ import { warn } from '../output/terminal.ts'
 import { boundService, defaultDataDir, embedsCluster } from '../project/local.ts'
 import { usageError } from '../ranges.ts'
 import { loadServer } from '../server.ts'
+import { runCommand } from '../spawn.ts'
 
 const SEED_TIMEOUT_MS = 60_000
 const RETRY_MS = 200
@@ -60,7 +59,7 @@ async function runDev(args: readonly string[], app: readonly string[]): Promise<
   let running: Promise<unknown> | undefined
   const start = (words: readonly string[], env: NodeJS.ProcessEnv): Promise<number> => {
     const serverUmask = process.umask(umask)
-    const exited = runChild(words, cwd, env, stopping.signal)
+    const exited = runCommand(words, { cwd, env, signal: stopping.signal })
     process.umask(serverUmask)
     running = exited.catch(() => {})
     return exited
@@ -112,22 +111,6 @@ export async function isUnused(url: string): Promise<boolean> {
       'Start the cluster without --seed, and run "quorate import".',
     )
   return ((await response.json()) as { header: { revision: string } }).header.revision === '1'
-}
-
-/** Runs a command in the terminal, and returns its exit code. `end` sends it SIGTERM. */
-function runChild(
-  [program = '', ...args]: readonly string[],
-  cwd: string,
-  env: NodeJS.ProcessEnv,
-  end: AbortSignal,
-): Promise<number> {
-  return new Promise((resolve, reject) => {
-    spawn(program, args, { cwd, env, stdio: 'inherit', signal: end })
-      .on('error', ({ message }) => end.aborted || reject(new CommandError(message)))
-      .on('close', (code, signal) =>
-        resolve(code ?? 128 + (signal === null ? 0 : constants.signals[signal])),
-      )
-  })
 }
 
 function readFlags(args: readonly string[]) {

@@ -39,9 +39,11 @@ is lost because the cluster is unreachable for too long, the command is sent SIG
       const key = `${name}/${lock.lease.id.toString(16)}`
       try {
         if (args.length > 0) {
-          const environment = { ETCD_LOCK_KEY: key, ETCD_LOCK_REV: String(client.revision) }
+          const env = { ...process.env, ETCD_LOCK_KEY: key, ETCD_LOCK_REV: String(client.revision) }
           // Ignore signals, because exiting now would leave the command running without the lock.
-          const code = await ignoringSignals(runCommand(args, environment, lock.lost))
+          const code = await ignoringSignals(
+            runCommand(args, { env, stdin: 'ignore', signal: lock.lost }),
+          )
           if (lock.lost.aborted)
             throw new CommandError('the lock was lost, so the command was sent SIGTERM')
           if (code !== 0) throw new CommandError(`exit status ${code}`, code)

@@ -142,12 +142,14 @@ async function runFor(
   { header }: ChangeBatch,
   command: readonly string[],
 ): Promise<void> {
-  const code = await runCommand(command, {
+  const env = {
+    ...process.env,
     ETCD_WATCH_REVISION: String(header?.revision),
     ETCD_WATCH_EVENT_TYPE: quoted(type.toUpperCase()),
     ETCD_WATCH_KEY: quoted(keyBytes),
     ETCD_WATCH_VALUE: quoted(entry?.value ?? ''),
-  })
+  }
+  const code = await runCommand(command, { env, stdin: 'ignore' })
   if (code !== 0) throw new CommandError(`${command.join(' ')}: exit status ${code}`)
 }
 
