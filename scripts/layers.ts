@@ -173,9 +173,12 @@ export function packageImportViolation(file: string, target: string): string | u
     : 'a package may only import its own files and those in SHARED by path. Use a package name'
 }
 
+const SIBLING_TYPE_IMPORT = /^import type [^']+ from '\.\/[^/']+'/gm
+
 /**
  * Returns import cycles, each as the files along it with the first one repeated at the end. The
- * result is empty only if there is no cycle. Type-only and dynamic imports count.
+ * result is empty only if there is no cycle. Dynamic imports count. So do type-only imports, except
+ * those from the same folder, which let the helpers of a class name its type.
  */
 export function importCycles(sources: ReadonlyMap<string, string>): string[][] {
   const cycles: string[][] = []
@@ -183,7 +186,8 @@ export function importCycles(sources: ReadonlyMap<string, string>): string[][] {
   const visit = (file: string, path: readonly string[]): void => {
     if (path.includes(file)) cycles.push([...path.slice(path.indexOf(file)), file])
     else if (!finished.has(file)) {
-      for (const target of new Set(parseImports(sources.get(file) ?? '')))
+      const source = (sources.get(file) ?? '').replace(SIBLING_TYPE_IMPORT, '')
+      for (const target of new Set(parseImports(source)))
         if (target.startsWith('.')) visit(join(dirname(file), target), [...path, file])
       finished.add(file)
     }

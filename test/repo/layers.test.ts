@@ -115,6 +115,18 @@ test('a cycle is found even if a type-only import closes it, and a diamond is no
   expect(importCycles(sources)).toEqual([['src/x/b.ts', 'src/c.ts', 'src/x/b.ts']])
 })
 
+test.each([
+  ["import type { A } from './a.ts'", 0],
+  ["import { type A } from './a.ts'", 1],
+  ["import type { A } from './a.ts'\nimport { a } from './a.ts'", 1],
+])('within a folder, %j closes %i cycles', (source, count) => {
+  const sources = new Map([
+    ['src/a.ts', "import { b } from './b.ts'"],
+    ['src/b.ts', source],
+  ])
+  expect(importCycles(sources)).toHaveLength(count)
+})
+
 test('the server package may import src/, but other packages only by name', () => {
   const file = 'packages/server/src/index.ts'
   expect(packageImportViolation(file, '../../../src/version.ts')).toBe(undefined)

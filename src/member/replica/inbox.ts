@@ -18,8 +18,8 @@ import {
   PeerResponse,
 } from '../storage/peer-codec.ts'
 import type { Logger } from '../turn/logger.ts'
-import type { ReplicaHost } from './host.ts'
 import type { ReplicaOwner } from './options.ts'
+import type { Replica } from './replica.ts'
 
 /** The rejection sent to a removed peer. */
 const REMOVED = 'removed'
@@ -31,14 +31,14 @@ const IN_SAFE_MODE = 'safe mode'
  * drops appends under backpressure.
  */
 export class PeerInbox {
-  readonly #host: ReplicaHost
+  readonly #host: Replica
   readonly #owner: Pick<ReplicaOwner, 'onUninitializedPeer' | 'onRemoved'>
   readonly #format: ClusterFormat
   readonly #forwards: Forwards
   readonly #logger: Logger
 
   constructor(
-    host: ReplicaHost,
+    host: Replica,
     owner: Pick<ReplicaOwner, 'onUninitializedPeer' | 'onRemoved'>,
     format: ClusterFormat,
     forwards: Forwards,

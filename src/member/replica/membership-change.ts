@@ -3,12 +3,12 @@ import { type MemberInfo, membershipChanges } from '../../cluster/membership.ts'
 import type { RecentEntry } from '../../mvcc/index.ts'
 import { type ConfChange, Role } from '../../raft/index.ts'
 import type { LogIndex, RequestId } from '../../types.ts'
-import type { ReplicaHost } from './host.ts'
 import type { ReplicaOwner } from './options.ts'
+import type { Replica } from './replica.ts'
 
 /** Applies a membership change for the applier. Returns 0 on success, or the rejection reason. */
 export function applyMembershipEntry(
-  replica: ReplicaHost,
+  replica: Replica,
   owner: ReplicaOwner,
   entry: ConfChange,
   id: RequestId,
@@ -27,7 +27,7 @@ export function applyMembershipEntry(
 }
 
 /** Updates the peer list and logs each changed member. The leader also counts promotions. */
-export function onMembershipChange(replica: ReplicaHost, before: readonly MemberInfo[]): void {
+export function onMembershipChange(replica: Replica, before: readonly MemberInfo[]): void {
   const { members } = replica.membership
   for (const { change, member } of membershipChanges(before, members)) {
     if (change === 'promoted' && replica.role === Role.Leader) replica.counters.learnersPromoted++

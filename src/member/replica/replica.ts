@@ -70,7 +70,6 @@ import { PagePins } from '../turn/page-pins.ts'
 import { Parts } from '../turn/part.ts'
 import type { Watches } from '../watch/streams.ts'
 import type { Consensus } from './consensus.ts'
-import type { ReplicaHost } from './host.ts'
 import { PeerInbox } from './inbox.ts'
 import { applyMembershipEntry, onMembershipChange } from './membership-change.ts'
 import { type ReplicaOptions, type ReplicaOwner, withDefaults } from './options.ts'
@@ -79,7 +78,7 @@ import { openAccess, openConsensus, openPeers, openPhysical, openWatches } from 
 import { WorkingMemory } from './working-memory.ts'
 
 /** A member's in-memory state. Rebuilt from SQLite after every restart or eviction. */
-export class Replica implements ReplicaHost {
+export class Replica {
   readonly identity: Identity
   readonly boot: BootId
   readonly store: Store

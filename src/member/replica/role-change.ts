@@ -1,10 +1,10 @@
 /** Propagates a change of leader, or of this member's role, to the components of a replica. */
 import { Role, type SoftState } from '../../raft/index.ts'
 import { NO_MEMBER } from '../../types.ts'
-import type { ReplicaHost } from './host.ts'
+import type { Replica } from './replica.ts'
 
 export function onRoleChange(
-  replica: ReplicaHost,
+  replica: Replica,
   { leader, role }: SoftState,
   before: SoftState,
 ): void {

@@ -8,14 +8,13 @@ import { PhysicalCompaction } from '../background/physical-compaction.ts'
 import { Peers } from '../peer/peers.ts'
 import { Watches } from '../watch/streams.ts'
 import { Consensus, type ConsensusHost } from './consensus.ts'
-import type { ReplicaHost } from './host.ts'
-import type { PeerInbox } from './inbox.ts'
 import type { ReplicaOptions } from './options.ts'
+import type { Replica } from './replica.ts'
 import { onRoleChange } from './role-change.ts'
 
 /** Creates the Raft driver and connects its callbacks to the replica. */
 export function openConsensus(
-  replica: ReplicaHost,
+  replica: Replica,
   ports: Ports,
   options: Pick<ReplicaOptions, 'log' | 'oneRound'>,
 ): Consensus {
@@ -60,7 +59,7 @@ export function openConsensus(
   return new Consensus(host, ports, options)
 }
 
-export function openPhysical(replica: ReplicaHost, { clock, host }: Ports): PhysicalCompaction {
+export function openPhysical(replica: Replica, { clock, host }: Ports): PhysicalCompaction {
   return new PhysicalCompaction(replica.store, clock, {
     turn: (fn) => replica.turn(fn),
     onFinished: (at, ms) => {
@@ -71,10 +70,7 @@ export function openPhysical(replica: ReplicaHost, { clock, host }: Ports): Phys
   })
 }
 
-export function openPeers(
-  replica: ReplicaHost & { readonly inbox: PeerInbox },
-  ports: Ports,
-): Peers {
+export function openPeers(replica: Replica, ports: Ports): Peers {
   const { identity, boot } = replica
   return new Peers(ports, {
     get wantsSnapshot() {
@@ -106,7 +102,7 @@ export function openPeers(
   })
 }
 
-export function openAccess(replica: ReplicaHost, ports: Ports, tokenTtlMs?: number): Access {
+export function openAccess(replica: Replica, ports: Ports, tokenTtlMs?: number): Access {
   return new Access({
     cluster: replica.key,
     store: replica.store,
@@ -117,7 +113,7 @@ export function openAccess(replica: ReplicaHost, ports: Ports, tokenTtlMs?: numb
   })
 }
 
-export function openWatches(replica: ReplicaHost, ports: Ports, progressMs: number): Watches {
+export function openWatches(replica: Replica, ports: Ports, progressMs: number): Watches {
   const { store, access, deadlines } = replica
   const { cluster: clusterId, id: memberId } = replica.identity
   deadlines.register('progress', (now) => replica.watches.onDeadline(now))
