@@ -3,7 +3,7 @@
  * kind of row the same way. Rows from an incoming snapshot are staged and only become visible when
  * the snapshot is complete.
  */
-import { compareBytes, concat, textOf } from '../base/bytes.ts'
+import { compareBytes, concat, EMPTY, textOf } from '../base/bytes.ts'
 import { blob, firstRow, type Sql } from '../ports.ts'
 import { quorate } from '../proto/generated/storage.js'
 import { toNumber } from '../proto/int64.ts'
@@ -11,7 +11,6 @@ import { type AuthRevision, authRevision, type LogIndex, logIndex } from '../typ
 import type { Permission, User } from './types.ts'
 
 const wire = quorate.storage
-const EMPTY = new Uint8Array(0)
 const encoder = new TextEncoder()
 const FORMAT = 1
 

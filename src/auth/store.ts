@@ -1,4 +1,4 @@
-import { compareBytes, equalBytes } from '../base/bytes.ts'
+import { compareBytes, EMPTY, equalBytes } from '../base/bytes.ts'
 import { failInvariant } from '../base/invariant.ts'
 import { AUTH_CACHED_USERS, AUTH_ROW_BYTES } from '../limits.ts'
 import type { Sql } from '../ports.ts'
@@ -39,7 +39,6 @@ import {
 
 /** The name of etcd's superuser and of its role. */
 export const ROOT = 'root'
-const EMPTY = new Uint8Array(0)
 const ALL_KEYS: Permission = {
   type: PermissionType.ReadWrite,
   key: EMPTY,

@@ -2,7 +2,9 @@
  * Fills a bbolt database from backup chunks as they arrive. The first pass uses only sizes, and the
  * second pass uses the data.
  */
+
 import { type AuthRow, AuthRowKind } from '../auth/index.ts'
+import { EMPTY } from '../base/bytes.ts'
 import type { Database, Sized } from '../bbolt/index.ts'
 import { Errors } from '../errors.ts'
 import { leaseIdFromBytes } from '../lease/index.ts'
@@ -26,7 +28,6 @@ import {
 } from './buckets.ts'
 
 type Chunk = quorate.storage.BackupChunk
-const EMPTY = new Uint8Array(0)
 
 /** Adds a chunk's keys to etcd's `key` bucket. Each pass has its own implementation. */
 export type PutKeys<B extends Sized> = (database: Database<B>, chunk: Chunk) => void

@@ -4,7 +4,7 @@
  */
 
 import { type AuthRow, encodeRoleRow, encodeUserRow } from '../auth/index.ts'
-import { textOf } from '../base/bytes.ts'
+import { EMPTY, textOf } from '../base/bytes.ts'
 import type { BucketEntry } from '../bbolt/index.ts'
 import { EtcdError } from '../errors.ts'
 import { decodePermission } from '../etcd/auth.ts'
@@ -34,7 +34,6 @@ export interface SnapshotVersion {
   readonly lease: LeaseId
 }
 
-const EMPTY = new Uint8Array(0)
 /** The maximum sub revision. A request with this many changes would far exceed the size limit. */
 const MAX_SUB = 2 ** 31 - 1
 const TOMBSTONE = 0x74

@@ -4,7 +4,7 @@
  */
 
 import { type AuthRow, encodeAuthStateRow } from '../auth/index.ts'
-import { textOf } from '../base/bytes.ts'
+import { EMPTY, textOf } from '../base/bytes.ts'
 import type { BucketEntry, Reader } from '../bbolt/index.ts'
 import { MAX_ALARMS } from '../limits.ts'
 import {
@@ -36,7 +36,6 @@ import {
 } from './parse.ts'
 
 const wire = quorate.storage
-const EMPTY = new Uint8Array(0)
 /** The index of the single log entry that represents everything before the restore. */
 const INDEX = logIndex(1)
 

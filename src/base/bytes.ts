@@ -1,6 +1,8 @@
 /** Helpers for comparing, concatenating and decoding byte arrays. */
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true, fatal: false })
 
+export const EMPTY: Uint8Array = new Uint8Array(0)
+
 /**
  * Decodes UTF-8 without stripping a byte order mark, so a name that starts with U+FEFF stays
  * distinct from the same name without it.

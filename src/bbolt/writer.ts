@@ -4,6 +4,7 @@
  * entry sizes alone, and the second pass (`Writer`) writes the data. The passes produce the same
  * pages as long as they see the same sizes in the same order.
  */
+import { EMPTY } from '../base/bytes.ts'
 import {
   BBOLT_PAGE_BYTES,
   BUCKET_BYTES,
@@ -24,7 +25,6 @@ export interface Plan {
 }
 
 const encoder = new TextEncoder()
-const EMPTY = new Uint8Array(0)
 
 /** A database under construction. It tracks the open bucket and the roots of finished buckets. */
 export class Database<B extends Sized> implements NodeSink<B> {

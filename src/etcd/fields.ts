@@ -2,10 +2,8 @@
  * Reads protobuf fields by number. Intended for small messages, since the whole message is decoded
  * up front.
  */
-import { textOf } from '../base/bytes.ts'
+import { EMPTY, textOf } from '../base/bytes.ts'
 import { BYTES, VARINT, WireReader } from '../proto/wire.ts'
-
-const EMPTY = new Uint8Array(0)
 
 /**
  * The length-delimited and varint fields of a message. If a singular field occurs more than once,

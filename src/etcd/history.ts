@@ -1,4 +1,5 @@
 /** Decodes the requests and encodes the responses of Quorate's History and Rollback RPCs. */
+import { EMPTY } from '../base/bytes.ts'
 import type {
   HistoryPage,
   HistoryRequest,
@@ -9,8 +10,6 @@ import type {
 import { BYTES, ReverseWriter, VARINT } from '../proto/wire.ts'
 import { forEachField } from './requests.ts'
 import { type Header, writeHeader, writeKeyValue } from './responses.ts'
-
-const EMPTY: Uint8Array = new Uint8Array(0)
 
 export function decodeHistory(body: Uint8Array): HistoryRequest {
   const q = { key: EMPTY, rangeEnd: EMPTY, maxRevision: 0, limit: 0, keysOnly: false }

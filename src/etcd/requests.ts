@@ -3,6 +3,7 @@
  * Unknown fields are skipped, and the last value of a duplicated field wins. Invalid input throws
  * `malformed()`.
  */
+import { EMPTY } from '../base/bytes.ts'
 import { emptyRange } from '../mvcc/model/range-defaults.ts'
 import type {
   CompactionRequest,
@@ -22,7 +23,6 @@ import { BYTES, malformed, VARINT, WireReader } from '../proto/wire.ts'
 import type { LeaseId } from '../types.ts'
 import { leaseId, NO_LEASE } from '../types.ts'
 
-const EMPTY = new Uint8Array(0)
 /** The maximum nesting depth of transactions, implied by etcd's limit of 128 operations. */
 const MAX_TXN_DEPTH = 128
 

@@ -1,4 +1,4 @@
-import { concat } from '../base/bytes.ts'
+import { concat, EMPTY } from '../base/bytes.ts'
 import type { EncodedEvent, Event, KeyValue, WatchSpec } from '../mvcc/model/types.ts'
 import { framePrefix } from '../proto/frames.ts'
 import { writeJSON } from '../proto/json/write.ts'
@@ -33,7 +33,6 @@ export type WatchRequest =
   /** An empty or unknown request, which etcd ignores. */
   | { readonly kind: 'none' }
 
-const EMPTY = new Uint8Array(0)
 /** The smallest possible key. etcd watches this key if the request does not specify one. */
 const FIRST_KEY = Uint8Array.of(0)
 const NOPUT = 0

@@ -7,6 +7,7 @@
  * aborts, which discards its in-memory state together with the uncommitted writes.
  */
 
+import { EMPTY } from '../base/bytes.ts'
 import { invariant } from '../base/invariant.ts'
 import { Errors, type EtcdError, UNINITIALIZED } from '../errors.ts'
 import { StoreFormatError } from '../mvcc/index.ts'
@@ -60,7 +61,6 @@ import type { WatchOptions } from './watch/streams.ts'
 
 const Method = quorate.member.Method
 type Call = quorate.member.ICall
-const EMPTY = new Uint8Array(0)
 
 const INITIAL_STATE: MemberState = { kind: 'uninitialized' }
 

@@ -3,12 +3,11 @@
  * as it is parsed. As a result, parsing needs no more memory than the message's own size, even if
  * it is packed with calls.
  */
+import { EMPTY } from '../base/bytes.ts'
 import { BYTES, malformed, ReverseWriter, VARINT, WireReader } from './wire.ts'
 
 /** The protocol version that this code implements. */
 export const VERSION = 1
-
-const EMPTY: Uint8Array = new Uint8Array(0)
 
 /** A call, as described in session.proto. Its bytes are copied, because it outlives the message. */
 export interface SessionRequest {

@@ -5,7 +5,7 @@
  * this approach, a put takes well under a microsecond, and 64-bit integers are not implicitly
  * converted to doubles.
  */
-import { textOf } from '../base/bytes.ts'
+import { EMPTY, textOf } from '../base/bytes.ts'
 import { Code, EtcdError } from '../errors.ts'
 
 /** Wire types. */
@@ -16,7 +16,6 @@ export const START_GROUP = 3
 const END_GROUP = 4
 const FIXED32 = 5
 
-const EMPTY = new Uint8Array(0)
 const TWO28 = 0x10000000
 const encoder = new TextEncoder()
 

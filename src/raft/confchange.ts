@@ -2,6 +2,7 @@
  * Configuration changes and their encoding in the log. One type covers both versions in
  * etcd-io/raft: a V1 change is a single change with the Auto transition.
  */
+import { EMPTY } from '../base/bytes.ts'
 import { type MemberId, memberId } from '../types.ts'
 
 export const ConfChangeType = { AddNode: 0, RemoveNode: 1, UpdateNode: 2, AddLearner: 3 } as const
@@ -33,8 +34,6 @@ export interface ConfChange {
   /** Opaque application data. */
   readonly context: Uint8Array
 }
-
-const EMPTY = new Uint8Array(0)
 
 /** The empty change, which leaves a joint configuration. */
 export const LEAVE_JOINT: ConfChange = {

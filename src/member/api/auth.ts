@@ -1,7 +1,7 @@
 /** Handles etcd's Auth service, and the internal calls that the edge uses to verify passwords. */
 
 import { ANONYMOUS_PRINCIPAL, AuthResult, authResultToError, ROOT } from '../../auth/index.ts'
-import { textOf } from '../../base/bytes.ts'
+import { EMPTY, textOf } from '../../base/bytes.ts'
 import { invariant } from '../../base/invariant.ts'
 import { LoginRateLimiter } from '../../base/rate-limiter.ts'
 import { isDefaultPrefix } from '../../cluster/names.ts'
@@ -30,7 +30,6 @@ type Method = quorate.member.Method
 /** As in etcd, a token starts with SECRET_LETTERS random letters from this alphabet. */
 const LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ'
 const SECRET_LETTERS = 16
-const EMPTY = new Uint8Array(0)
 const encoder = new TextEncoder()
 
 type AuthCaller = Credentials & Pick<quorate.member.ICall, 'network' | 'isRepeat'>

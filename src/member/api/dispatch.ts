@@ -1,6 +1,7 @@
 /** The entry point for etcd API calls on a member. */
 
 import { ANONYMOUS_PRINCIPAL, AuthResult, type Principal } from '../../auth/index.ts'
+import { EMPTY } from '../../base/bytes.ts'
 import { assertNever } from '../../base/invariant.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { accountOf } from '../../etcd/call-owner.ts'
@@ -43,7 +44,6 @@ import { WriteResponses } from './write-responses.ts'
 
 const Method = quorate.member.Method
 type Call = IncomingCall
-const EMPTY = new Uint8Array(0)
 
 interface DispatcherPorts {
   readonly clock: Clock

@@ -1,5 +1,6 @@
 /** Handles the Lease calls that do not write, and prepares lease grants for the log. */
 
+import { EMPTY } from '../../base/bytes.ts'
 import { assertNever } from '../../base/invariant.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
 import * as convert from '../../etcd/convert.ts'
@@ -17,7 +18,6 @@ import type { IncomingCall } from './call-meter.ts'
 import type { HandlerContext } from './context.ts'
 
 const Method = quorate.member.Method
-const EMPTY = new Uint8Array(0)
 /** The memory used by a lease ID, and the overhead of a key. */
 const ID_BYTES = 40
 /** The number of rows read per query. */

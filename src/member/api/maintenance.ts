@@ -3,6 +3,7 @@
  * defragmentation.
  */
 
+import { EMPTY } from '../../base/bytes.ts'
 import { assertNever, invariant } from '../../base/invariant.ts'
 import { Errors } from '../../errors.ts'
 import {
@@ -31,7 +32,6 @@ import type { HandlerContext } from './context.ts'
 
 const Method = quorate.member.Method
 type Call = quorate.member.ICall
-const EMPTY = new Uint8Array(0)
 
 export class Maintenance {
   readonly #replica: Replica

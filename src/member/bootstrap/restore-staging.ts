@@ -6,6 +6,7 @@
  * nothing.
  */
 
+import { EMPTY } from '../../base/bytes.ts'
 import { hexOf } from '../../base/hex.ts'
 import { Code, EtcdError } from '../../errors.ts'
 import {
@@ -28,7 +29,6 @@ import { decodeMessage } from '../../proto/wire.ts'
 import { logIndex } from '../../types.ts'
 import { type CallResponse, errorResponse } from '../turn/reply.ts'
 
-const EMPTY = new Uint8Array(0)
 /** The number of superseded restore IDs to remember. */
 const MAX_SUPERSEDED_IDS = 8
 

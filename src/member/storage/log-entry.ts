@@ -3,6 +3,7 @@
  */
 
 import { ANONYMOUS_PRINCIPAL, type Principal } from '../../auth/index.ts'
+import { EMPTY } from '../../base/bytes.ts'
 import { bytesOfHex } from '../../base/hex.ts'
 import { invariant } from '../../base/invariant.ts'
 import type { ListChange } from '../../cluster/list.ts'
@@ -287,5 +288,3 @@ export function decodeIfWrite(method: Method, body: Uint8Array): EntryRequest | 
     }
   }
 }
-
-const EMPTY = new Uint8Array(0)

@@ -1,5 +1,7 @@
 /** Encodes and decodes the Raft messages and batches that members exchange (member.proto). */
+
 import type Long from 'long'
+import { EMPTY } from '../../base/bytes.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../../proto/int64.ts'
 import {
@@ -21,8 +23,6 @@ export type PeerResponse = quorate.member.IPeerResponse
  * use the cluster's format (see background/cluster-format.ts).
  */
 export const WIRE_VERSION = 1
-
-const EMPTY = new Uint8Array(0)
 
 /** Decodes a peer's response, or returns null if it is malformed. */
 export function decodePeerResponse(body: Uint8Array): PeerResponse | null {

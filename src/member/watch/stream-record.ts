@@ -9,7 +9,7 @@
  * An attachment holds the StreamNumbers, the encoded identity and then the newest entries.
  */
 
-import { concat } from '../../base/bytes.ts'
+import { concat, EMPTY } from '../../base/bytes.ts'
 import { hexOf } from '../../base/hex.ts'
 import { invariant } from '../../base/invariant.ts'
 import type { WatchEncoding } from '../../etcd/watch.ts'
@@ -24,7 +24,6 @@ const wire = quorate.storage.WatchStream
 const FORMAT = 1
 /** The format, then the four StreamNumbers as doubles, which are exact below 2^53. */
 const NUMBERS_BYTES = 1 + 4 * 8
-const EMPTY = new Uint8Array(0)
 
 /** The numbers that change with every response. They are overwritten in place. */
 export interface StreamNumbers {

@@ -4,6 +4,7 @@
  * it keeps the newest version of each key, as well as any tombstones written at the compaction
  * revision.
  */
+import { EMPTY } from '../../base/bytes.ts'
 import { MAX_HOLD_MS } from '../../limits.ts'
 import { blob } from '../../ports.ts'
 import { lower, MAX_REVISION, type Revision, revision } from '../../types.ts'
@@ -42,7 +43,6 @@ import {
 import type { Budget } from '../tables/scan.ts'
 import { Superseded } from './superseded.ts'
 
-const EMPTY = new Uint8Array(0)
 /** For budgeting, this many bytes of a large value count as one row of small values. */
 const LARGE_ROW_BYTES = 4 * HISTORY_ROW_BYTES
 

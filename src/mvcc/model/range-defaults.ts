@@ -1,6 +1,6 @@
+import { EMPTY } from '../../base/bytes.ts'
 import type { RangeRequest } from './types.ts'
 
-const EMPTY = new Uint8Array(0)
 /** Returns a new range request with every field at its default. */
 export function emptyRange(): { -readonly [K in keyof RangeRequest]: RangeRequest[K] } {
   return {

@@ -4,6 +4,7 @@
  * All changes after the compaction revision are listed. Up to that revision, only the puts that
  * were still current at it are. No member can have purged those, so all members return the same.
  */
+import { EMPTY } from '../../base/bytes.ts'
 import { HISTORY_PAGE_EVENTS, HISTORY_PAGE_REVISIONS, PAGE_BYTES } from '../../limits.ts'
 import { blob, rowCost } from '../../ports.ts'
 import { following, higher, lower, type Revision, revision } from '../../types.ts'
@@ -33,7 +34,6 @@ import { afterRevision, compareRefs, missingVersion } from '../tables/versions.t
 import { valueBefore } from './past-events.ts'
 import { chargeKeyValue } from './range.ts'
 
-const EMPTY = new Uint8Array(0)
 /** How many keys to resolve at once. For an old revision, each takes several history reads. */
 const KEYS_PER_STEP = 256
 

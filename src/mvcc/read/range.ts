@@ -3,7 +3,7 @@
  * server/storage/mvcc/kvstore_txn.go).
  */
 
-import { compareBytes } from '../../base/bytes.ts'
+import { compareBytes, EMPTY } from '../../base/bytes.ts'
 import { failInvariant } from '../../base/invariant.ts'
 import { NO_LEASE, type Revision } from '../../types.ts'
 import { type Span, spanOf } from '../model/keys.ts'
@@ -22,7 +22,6 @@ import type { ResponseSize, Work } from '../state/work.ts'
 import { type Budget, Scan } from '../tables/scan.ts'
 import type { ReadPoint } from '../tables/versions.ts'
 
-const EMPTY = new Uint8Array(0)
 /** The memory overhead of one key-value pair. */
 const PAIR_BYTES = 200
 

@@ -8,7 +8,7 @@
  * sizes, then for the data.
  */
 import { type AuthRow, isPermanentRow, readAuthRows } from '../../auth/index.ts'
-import { compareBytes } from '../../base/bytes.ts'
+import { compareBytes, EMPTY } from '../../base/bytes.ts'
 import { Errors } from '../../errors.ts'
 import { type GrantedLease, leaseBytes, leaseIdFromBytes, listGranted } from '../../lease/index.ts'
 import { blob } from '../../ports.ts'
@@ -39,7 +39,6 @@ import { RecordReader } from '../tables/record.ts'
 export const BACKUP_FORMAT = 2
 
 const wire = quorate.storage
-const EMPTY = new Uint8Array(0)
 
 /** Identifies the state that a backup captures. */
 export interface BackupHeader {

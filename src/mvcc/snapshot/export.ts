@@ -1,5 +1,5 @@
 import { type AuthRow, readAuthRows } from '../../auth/index.ts'
-import { compareBytes, concat, equalBytes } from '../../base/bytes.ts'
+import { compareBytes, concat, EMPTY, equalBytes } from '../../base/bytes.ts'
 import { hexOf } from '../../base/hex.ts'
 import { Errors } from '../../errors.ts'
 import { type GrantedLease, leaseBytes, leaseIdFromBytes, listLeases } from '../../lease/index.ts'
@@ -35,7 +35,6 @@ import {
 import { readKeysPage } from './snapshot-keys.ts'
 
 const wire = quorate.storage
-const EMPTY = new Uint8Array(0)
 const LEASE_PAGE = 1000
 const LEASE_BYTES = 24
 

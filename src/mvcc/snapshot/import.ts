@@ -3,7 +3,7 @@
  * data stays invisible until the last chunk arrives.
  */
 import { commitStagedAuth, dropStagedAuth, stageAuth } from '../../auth/index.ts'
-import { equalBytes } from '../../base/bytes.ts'
+import { EMPTY, equalBytes } from '../../base/bytes.ts'
 import { hexOf } from '../../base/hex.ts'
 import {
   attach,
@@ -44,7 +44,6 @@ import {
 import { importKeys } from './snapshot-keys.ts'
 
 const wire = quorate.storage
-const EMPTY = new Uint8Array(0)
 
 /** The state of an incoming snapshot. It survives a restart. */
 export interface ImportState {

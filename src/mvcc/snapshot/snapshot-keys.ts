@@ -3,6 +3,7 @@
  * its `key` table sequentially. If they were sent in history order, each key would touch a
  * different page.
  */
+import { EMPTY } from '../../base/bytes.ts'
 import { attach } from '../../lease/index.ts'
 import { blob, readKeyRows, rowLimitAfter, SHORT_KEY, type Sql } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/storage.js'
@@ -19,7 +20,6 @@ import type { SnapshotHeader } from './format.ts'
 
 type SentKeys = quorate.storage.SnapshotKeys.$Properties
 
-const EMPTY = new Uint8Array(0)
 const KEYS_AFTER = `SELECT ${SHORT_KEY}, rev, sub, create_rev, version, lease, size, value, older FROM key
   WHERE key > +? ORDER BY key LIMIT +?`
 /** This many keys cost as much as one history row. */

@@ -1,3 +1,4 @@
+import { EMPTY } from '../../base/bytes.ts'
 import { attach, detach } from '../../lease/index.ts'
 import type { Sql } from '../../ports.ts'
 import { NO_LEASE, type Revision } from '../../types.ts'
@@ -5,8 +6,6 @@ import type { PutRequest } from '../model/types.ts'
 import type { Version } from '../model/version.ts'
 import type { KeyState } from '../tables/key-pages.ts'
 import { afterRevision, type Versions } from '../tables/versions.ts'
-
-const EMPTY = new Uint8Array(0)
 
 /** Receives each change. */
 export interface ChangeSink {

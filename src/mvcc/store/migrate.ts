@@ -1,12 +1,11 @@
 /** Runs the store's migrations (tables/migrations.ts) in order, one slice at a time. */
-import { equalBytes } from '../../base/bytes.ts'
+import { EMPTY, equalBytes } from '../../base/bytes.ts'
 import { invariant } from '../../base/invariant.ts'
 import { isDatabaseFull, isPlatformError } from '../../base/platform-errors.ts'
 import type { StoreState } from '../state/store-state.ts'
 import { type StoreMigration, storeMigrations } from '../tables/migrations.ts'
 import type { Budget } from '../tables/scan.ts'
 
-const EMPTY = new Uint8Array(0)
 /** The maximum length of the stored text of an exception. */
 const ERROR_CHARS = 200
 

@@ -2,13 +2,12 @@
  * The `history` table. It stores all versions in revision order, many per row, along with the log
  * entries that created them. Row boundaries are arbitrary and differ between members.
  */
+import { EMPTY } from '../../base/bytes.ts'
 import { failInvariant } from '../../base/invariant.ts'
 import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
 import { type LogIndex, logIndex, MAX_REVISION, type Revision, revision } from '../../types.ts'
 import { HISTORY_ROW_BYTES } from '../model/limits.ts'
 import { findRecord, type StoredVersion } from './record.ts'
-
-const EMPTY = new Uint8Array(0)
 
 /**
  * Identifies a history row. `rev` is the revision of the row's last version, and `part` is the

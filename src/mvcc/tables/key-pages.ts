@@ -4,6 +4,7 @@
  * returned row and 1 µs per bound value. By comparison, SQLite itself reads a row in 0.5 µs and
  * writes a row in 2 µs.
  */
+import { EMPTY } from '../../base/bytes.ts'
 import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
 import { NO_LEASE, revision } from '../../types.ts'
 import { NO_OLDER } from '../model/older-versions.ts'
@@ -23,7 +24,6 @@ const MAX_BULK_KEY_BYTES = 512
  * platform's value size limit.
  */
 export const MAX_FULL_PAGE_ROWS = 2048
-const EMPTY = new Uint8Array(0)
 
 const bytesOf = (column: string) => `CAST(group_concat(${column}, '') AS BLOB)`
 const lengthsOf = (column: string) => `group_concat(coalesce(length(${column}), 0))`

@@ -3,6 +3,7 @@
  * versions. With this layout, a put overwrites one small row, and a range at the current revision
  * reads one row per key.
  */
+import { EMPTY } from '../../base/bytes.ts'
 import { leaseBytes, leaseColumn, leaseIdFromBytes } from '../../lease/index.ts'
 import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
 import { NO_LEASE, type Revision, revision } from '../../types.ts'
@@ -10,8 +11,6 @@ import { INLINE_VALUE_BYTES } from '../model/limits.ts'
 import { NO_OLDER, type OlderVersions } from '../model/older-versions.ts'
 import type { Version } from '../model/version.ts'
 import { DECIMAL_BYTES, decodeOlder, RecordWriter } from './record.ts'
-
-const EMPTY = new Uint8Array(0)
 
 export const KEY_TABLE = `CREATE TABLE IF NOT EXISTS key(
     key BLOB PRIMARY KEY, rev INTEGER NOT NULL, sub INTEGER NOT NULL, create_rev INTEGER NOT NULL,

@@ -4,6 +4,7 @@
  * of its revision (origin.ts). The codec is handwritten to avoid allocating intermediate objects,
  * because every write and every history read goes through it.
  */
+import { EMPTY } from '../../base/bytes.ts'
 import { BYTES, VARINT, WireReader } from '../../proto/wire.ts'
 import { leaseId, NO_LEASE, revision } from '../../types.ts'
 import type { Links, OlderVersions, Root, VersionRef } from '../model/older-versions.ts'
@@ -16,7 +17,6 @@ import type { Version } from '../model/version.ts'
 export const KEY_BYTES = 17
 export const TOMBSTONE_KEY_BYTES = 18
 
-const EMPTY = new Uint8Array(0)
 /** The encoded origin of a revision that has none. */
 export const NO_ORIGIN: Uint8Array = EMPTY
 /** The protobuf tag of a version in a row. */

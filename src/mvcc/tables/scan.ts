@@ -1,4 +1,4 @@
-import { successor } from '../../base/bytes.ts'
+import { EMPTY, successor } from '../../base/bytes.ts'
 import { LONG_KEY_BYTES } from '../../limits.ts'
 import {
   blob,
@@ -36,8 +36,6 @@ const COLUMNS = {
 } as const
 
 type Mode = 'value' | 'meta'
-
-const EMPTY = new Uint8Array(0)
 
 /** After this many consecutive non-live keys, the scan filters them out in SQL. */
 const DEAD_ROWS_THRESHOLD = 64

@@ -1,3 +1,4 @@
+import { EMPTY } from '../../base/bytes.ts'
 import { failInvariant } from '../../base/invariant.ts'
 import type { Sql } from '../../ports.ts'
 import {
@@ -49,7 +50,6 @@ export interface ReadPoint {
 }
 
 const ALL = Number.MAX_SAFE_INTEGER
-const EMPTY = new Uint8Array(0)
 const NO_REVISION = revision(0)
 
 /** Returns the read point after all changes of revision `main`. */

@@ -5,7 +5,7 @@
  * server/etcdserver/txn/txn.go).
  */
 
-import { compareBytes } from '../../base/bytes.ts'
+import { compareBytes, EMPTY } from '../../base/bytes.ts'
 import { findLease } from '../../lease/index.ts'
 import { NO_LEASE, type Revision } from '../../types.ts'
 import { spanOf } from '../model/keys.ts'
@@ -136,8 +136,6 @@ function versionHolds(c: Compare, version: Version | null): boolean {
       return true
   }
 }
-
-const EMPTY = new Uint8Array(0)
 
 function compareNumbers(a: bigint, b: bigint | Uint8Array): number {
   const operand = typeof b === 'bigint' ? b : 0n

@@ -8,7 +8,7 @@
  * skipped. Deleting a held lock would admit a second holder, and restoring a released one would
  * block all waiters.
  */
-import { equalBytes } from '../../base/bytes.ts'
+import { EMPTY, equalBytes } from '../../base/bytes.ts'
 import { MAX_ROLLBACK_BYTES, MAX_ROLLBACK_KEYS } from '../../limits.ts'
 import { rowCost } from '../../ports.ts'
 import { NO_LEASE, type Revision, revision } from '../../types.ts'
@@ -32,7 +32,6 @@ import { type ResponseSize, type Work, WorkJob } from '../state/work.ts'
 import { type Budget, NewestScan } from '../tables/scan.ts'
 import { afterRevision } from '../tables/versions.ts'
 
-const EMPTY = new Uint8Array(0)
 const NO_REVISION = revision(0)
 /** Roughly how many rows it takes to read a key at two revisions. */
 const ROWS_PER_KEY = 4

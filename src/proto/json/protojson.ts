@@ -7,9 +7,7 @@ export { readJSON } from './read.ts'
 export type { MessageName } from './schema.ts'
 export { PagedJSON, writeJSON } from './write.ts'
 
-const EMPTY = new Uint8Array(0)
-
 /** Decodes the first JSON value of a unary request's body. An empty body means `{}`. */
 export function requestFromJSON(name: MessageName, body: Uint8Array): Uint8Array<ArrayBuffer> {
-  return readJSON(name, body)?.message ?? EMPTY
+  return readJSON(name, body)?.message ?? new Uint8Array(0)
 }

@@ -1,5 +1,6 @@
 /** The edge's calls to the default cluster, which stores the list of clusters. */
 
+import { EMPTY } from '../../base/bytes.ts'
 import type { ClusterList, ListChange } from '../../cluster/list.ts'
 import { decodeList, encodeListChange } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
@@ -12,7 +13,6 @@ import type { RequestContext } from '../http/request-context.ts'
 import { callMember, responseError } from '../service/members.ts'
 
 const DEFAULT_TARGET = { cluster: DEFAULT_CLUSTER, member: null }
-const EMPTY = new Uint8Array(0)
 
 /** Returns the list's entries for `name`, or all entries if `name` is empty. */
 export async function findClusters<E>(

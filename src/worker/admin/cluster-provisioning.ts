@@ -2,6 +2,7 @@
  * Creates a cluster in idempotent steps: add it to the list, create its members, set up auth, and
  * mark it as ready. A retry resumes where an earlier attempt stopped.
  */
+import { EMPTY } from '../../base/bytes.ts'
 import type { ClusterRecord, ListChange } from '../../cluster/list.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { parseRegion } from '../../cluster/regions.ts'
@@ -31,8 +32,6 @@ import {
 import { changeList, findClusters, throwIfError } from './cluster-list-calls.ts'
 
 export type ClustersEnv = GateEnv & IdentityEnv & PasswordEnv & InitialMembersEnv
-
-const EMPTY = new Uint8Array(0)
 
 /** Describes how to create a cluster. */
 export interface CreationPlan<T> {

@@ -3,6 +3,7 @@
  * default cluster stores the list (cluster/list.ts).
  */
 
+import { EMPTY } from '../../base/bytes.ts'
 import type { ListChange } from '../../cluster/list.ts'
 import { encodeListChange } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
@@ -25,8 +26,6 @@ import {
 } from './cluster-json.ts'
 import { changeList, findClusters, throwIfError } from './cluster-list-calls.ts'
 import { type ClustersEnv, provisionCluster } from './cluster-provisioning.ts'
-
-const EMPTY = new Uint8Array(0)
 
 /** Serves `GET /clusters`. */
 export async function listClusters<E>(context: RequestContext<E>): Promise<Response> {

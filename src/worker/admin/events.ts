@@ -3,6 +3,7 @@
  * auth is enabled, the caller must be root.
  */
 
+import { EMPTY } from '../../base/bytes.ts'
 import { EtcdError } from '../../errors.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
@@ -14,7 +15,6 @@ import type { IdentityEnv } from '../identity/identity.ts'
 import { buildCall, callMember, responseError } from '../service/members.ts'
 
 const { Events, LeaderEvent } = quorate.member
-const EMPTY = new Uint8Array(0)
 
 export async function events<E extends IdentityEnv>(context: RequestContext<E>): Promise<Response> {
   try {

@@ -3,6 +3,7 @@
  * deploy does. `quorate verify` uses it to test a failover.
  */
 
+import { EMPTY } from '../../base/bytes.ts'
 import { Code } from '../../errors.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { Method } from '../context/contract.ts'
@@ -15,8 +16,6 @@ import { auditOperation, describeChange } from '../logging/audit.ts'
 import { bodyOrThrow, callMember } from '../service/members.ts'
 import { authorizeAdmin } from './authorize.ts'
 import { invalidSpec } from './cluster-json.ts'
-
-const EMPTY = new Uint8Array(0)
 
 /** Responds once the member's next incarnation has started. */
 export async function restart<E extends GateEnv & IdentityEnv>(

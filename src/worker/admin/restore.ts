@@ -13,7 +13,7 @@ import {
   restoreChunks,
   SnapshotError,
 } from '../../backup/index.ts'
-import { equalBytes } from '../../base/bytes.ts'
+import { EMPTY, equalBytes } from '../../base/bytes.ts'
 import { FormatError, type ReadAt, Reader, SIGNATURE_BYTES } from '../../bbolt/index.ts'
 import type { ClusterRecord } from '../../cluster/list.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
@@ -46,8 +46,6 @@ import { authorizeReplacement, replaceDefault } from './replace-default.ts'
 import { cachedBlockReader, checkSnapshotHeader, checkUpload, peekBody } from './source.ts'
 
 type Step = quorate.member.IRestoreStep
-
-const EMPTY = new Uint8Array(0)
 
 /** The timeout for one step on the initial member, in milliseconds. */
 const STEP_TIMEOUT_MS = 20_000

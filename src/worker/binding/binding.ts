@@ -4,6 +4,7 @@
  * `props`, which no request can change (docs/guides/security.md).
  */
 
+import { EMPTY } from '../../base/bytes.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import type { MemoryEnv } from '../../durable/memory.ts'
 import { isolateMemory } from '../../durable/memory.ts'
@@ -73,7 +74,6 @@ export interface BindingContext<E> {
 
 type BindingEnv = SessionEnv & MemoryEnv
 
-const EMPTY = new Uint8Array(0)
 const encoder = new TextEncoder()
 
 /** Runs one unary RPC, given by its number in services.proto. Never rejects. */

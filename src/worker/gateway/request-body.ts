@@ -1,5 +1,6 @@
 /** Reads the requests of a stream from an HTTP body that may never end. */
 
+import { EMPTY } from '../../base/bytes.ts'
 import { Errors, EtcdError } from '../../errors.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'
@@ -15,7 +16,6 @@ import { sizeOfBatch } from '../service/responses.ts'
 
 /** How many bytes to parse at a time. This limits the batch size even if the documents are tiny. */
 const SLICE_BYTES = 4096
-const EMPTY = new Uint8Array(0)
 
 /**
  * Reads JSON documents from a request body and converts them to protobuf. The first document must

@@ -1,13 +1,13 @@
 /** Reads a request's body within the size limit, the timeout and the caller's share of memory. */
 
 import { UNVERIFIED_POOL } from '../../base/accounts.ts'
+import { EMPTY } from '../../base/bytes.ts'
 import { Errors, EtcdError } from '../../errors.ts'
 import { BODY_TIMEOUT_MS, MAX_JSON_BYTES } from '../../limits.ts'
 import type { RequestContext } from './request-context.ts'
 
 /** A body up to this size is not charged to the memory budget. */
 const SMALL_BODY_BYTES = 4096
-const EMPTY = new Uint8Array(0)
 
 /** etcd's error for an oversized message. It reports the size of the JSON, which was not parsed. */
 export function jsonTooLarge(bytes: number): EtcdError {

@@ -3,8 +3,10 @@
  * single thread. Each hash records its scheme and parameters: PBKDF2 from Web Crypto with 100,000
  * iterations (the platform's maximum), or bcrypt, which etcd can also verify.
  */
+
 import bcrypt from 'bcryptjs'
 import { base64, bytesOfBase64 } from '../../base/base64.ts'
+import { EMPTY } from '../../base/bytes.ts'
 import { Errors } from '../../errors.ts'
 import { MAX_BCRYPT_COST, MAX_PASSWORD_BYTES } from '../../limits.ts'
 
@@ -24,7 +26,6 @@ const HASH_BITS = 256
 const BCRYPT_COST = 10
 const PBKDF2 = /^\$pbkdf2-sha256\$i=(\d{1,6})\$([A-Za-z0-9+/]{2,128})\$([A-Za-z0-9+/]{43})$/
 const BCRYPT = /^\$2[aby]\$(\d\d)\$[./A-Za-z0-9]{53}$/
-const EMPTY = new Uint8Array(0)
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()

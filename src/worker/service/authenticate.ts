@@ -1,7 +1,7 @@
 /** Checks passwords against the auth record that a member returns. */
 
 import { base64 } from '../../base/base64.ts'
-import { equalBytes } from '../../base/bytes.ts'
+import { EMPTY, equalBytes } from '../../base/bytes.ts'
 import { LoginRateLimiter } from '../../base/rate-limiter.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
@@ -51,7 +51,6 @@ const loginLimiter = new LoginRateLimiter({
 
 /** The user that the root password belongs to. */
 const ROOT = 'root'
-const EMPTY = new Uint8Array(0)
 /** The largest login request that may be queued. Any valid name and password fit. */
 const MAX_WAITING_LOGIN_BYTES = 4096
 

@@ -7,6 +7,7 @@
  */
 
 import { type ClusterState, FillPass, putKeys, putSizes } from '../../backup/index.ts'
+import { EMPTY } from '../../base/bytes.ts'
 import { BBOLT_PAGE_BYTES, layout, Writer } from '../../bbolt/index.ts'
 import { membershipFromWire } from '../../cluster/membership.ts'
 import { EtcdError, type Reason } from '../../errors.ts'
@@ -23,8 +24,6 @@ import type { Account } from './long-response.ts'
 import { buildCall, callMember, responseError } from './members.ts'
 import { fetchNextPart } from './paging.ts'
 import { Sha256 } from './sha256.ts'
-
-const EMPTY = new Uint8Array(0)
 
 export const SHA_BYTES = 32
 

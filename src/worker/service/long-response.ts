@@ -2,6 +2,7 @@
  * Streams a large response at the pace of its client. The stream either completes or fails, and is
  * never silently truncated.
  */
+import { EMPTY } from '../../base/bytes.ts'
 import { STALLED_MS } from '../../base/memory-budget.ts'
 import { Errors } from '../../errors.ts'
 import {
@@ -17,7 +18,6 @@ import {
 import type { Memory, Owner } from '../../ports.ts'
 import { abortedResponseError } from './truncation.ts'
 
-const EMPTY = new Uint8Array(0)
 /** The largest page as JSON. Base64 needs four bytes for three. */
 const PAGE_JSON_BYTES = Math.ceil((MAX_PAGE_BYTES * 4) / 3)
 /** What a member in the same isolate needs to build a page. It charges the same account. */

@@ -1,5 +1,6 @@
 /** Calls from the service layer to a cluster's members. */
 
+import { EMPTY } from '../../base/bytes.ts'
 import { Code, Errors, EtcdError, unknownOutcome } from '../../errors.ts'
 import type { CallContext, CallOptions } from '../context/context.ts'
 import type { CallResponse, ClientCall, MemberClient } from '../context/contract.ts'
@@ -7,7 +8,6 @@ import { Method } from '../context/contract.ts'
 import { generateRequestId } from '../context/ids.ts'
 import { errorFromResponse } from '../context/reason.ts'
 
-const EMPTY = new Uint8Array(0)
 const ROOT = new TextEncoder().encode('root')
 
 /** Returns the error in a member's response, or null if the call succeeded. */

@@ -1,5 +1,6 @@
 /** Responses that are too large to send at once. They are fetched and sent page by page. */
 
+import { EMPTY } from '../../base/bytes.ts'
 import { Code, Errors, EtcdError, type Reason, unknownOutcome } from '../../errors.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import {
@@ -18,7 +19,6 @@ import { type Account, longResponse, type PageSource } from './long-response.ts'
 import { bodyOrThrow, buildCall, responseError } from './members.ts'
 import type { EncodedResponse } from './responses.ts'
 
-const EMPTY = new Uint8Array(0)
 /** Transient errors: a retry may succeed. */
 const TRANSIENT: readonly Code[] = [
   Code.Unavailable,

@@ -1,5 +1,6 @@
 /** Handles protobuf requests and call options for both sessions and bindings. */
 
+import { EMPTY } from '../../base/bytes.ts'
 import { Code, EtcdError } from '../../errors.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { checkMessageSize } from '../../etcd/rpcs.ts'
@@ -9,8 +10,6 @@ import type { SessionRequest } from '../../proto/session.ts'
 import { REQUEST_ID_BYTES } from '../../types.ts'
 import type { CallOptions } from '../context/context.ts'
 import type { ResponseEncoding } from '../service/paging.ts'
-
-const EMPTY = new Uint8Array(0)
 
 /**
  * Passes responses through unchanged. Concatenating the pages yields a single valid protobuf

@@ -1,5 +1,6 @@
 /** One call of a session, from its first request to its last response. */
 
+import { EMPTY } from '../../base/bytes.ts'
 import { Code, type EtcdError, UnknownOutcome } from '../../errors.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { SESSION_CHUNK_BYTES } from '../../limits.ts'
@@ -12,7 +13,6 @@ import type { StreamBatch } from '../service/responses.ts'
 import type { Outbox } from './outbox.ts'
 import { checkRequestMessage } from './protobuf.ts'
 
-const EMPTY = new Uint8Array(0)
 /** A response of this size takes about as much memory as the error that would replace it. */
 const TINY_RESPONSE_BYTES = 256
 

@@ -1,10 +1,9 @@
 /** Assigns calls to lanes. */
+import { EMPTY } from '../../base/bytes.ts'
 import { hasFlag, type Lane, methodSpec } from '../../etcd/methods.ts'
 import type { Call } from './call-batcher.ts'
 
 export type { Lane }
-
-const EMPTY = new Uint8Array(0)
 
 /** Returns a call's lane. A minimum revision replaces the ReadIndex round, but may take long. */
 export function laneOf({ method, body, minRevision }: Call): Lane {

@@ -4,6 +4,7 @@
  * hibernate.
  */
 
+import { EMPTY } from '../../../base/bytes.ts'
 import { Code, Errors, EtcdError } from '../../../errors.ts'
 import * as wire from '../../../etcd/concurrency.ts'
 import * as convert from '../../../etcd/convert.ts'
@@ -31,7 +32,6 @@ import { MemberWatchStream } from '../watch.ts'
 import { QueuePosition } from './queue-positions.ts'
 import { deleteRequest, releaseRequest } from './requests.ts'
 
-const EMPTY = new Uint8Array(0)
 /**
  * The TTL in seconds of the lease granted if the caller has none (concurrency.defaultSessionTTL).
  */

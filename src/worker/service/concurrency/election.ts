@@ -3,7 +3,7 @@
  * is the leader.
  */
 
-import { equalBytes } from '../../../base/bytes.ts'
+import { EMPTY, equalBytes } from '../../../base/bytes.ts'
 import { Code, EtcdError } from '../../../errors.ts'
 import type { DecodedKeyValue } from '../../../etcd/concurrency.ts'
 import {
@@ -31,8 +31,6 @@ import {
   queueRange,
   waitUntilFirst,
 } from './waiters.ts'
-
-const EMPTY = new Uint8Array(0)
 
 function notLeader(): EtcdError {
   return new EtcdError(Code.Unknown, 'election: not leader')

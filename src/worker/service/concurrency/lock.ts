@@ -3,6 +3,7 @@
  * lock.
  */
 
+import { EMPTY } from '../../../base/bytes.ts'
 import { Code, EtcdError } from '../../../errors.ts'
 import {
   decodeLock,
@@ -13,8 +14,6 @@ import {
 import type { ConcurrencyClient } from './client.ts'
 import { putRequest } from './requests.ts'
 import { joinQueue, queueKey, queueRange, waitUntilFirst } from './waiters.ts'
-
-const EMPTY = new Uint8Array(0)
 
 /**
  * Resolves when the lock is acquired. `withClient` releases it if the response is not delivered.

@@ -1,4 +1,5 @@
 /** Builds the key-value requests that locks and elections use. */
+import { EMPTY } from '../../../base/bytes.ts'
 import {
   type Compare,
   CompareResult,
@@ -9,8 +10,6 @@ import {
   type TxnRequest,
 } from '../../../mvcc/model/types.ts'
 import type { LeaseId } from '../../../types.ts'
-
-const EMPTY = new Uint8Array(0)
 
 export function putRequest(key: Uint8Array, value: Uint8Array, lease: LeaseId): PutRequest {
   return { kind: 'put', key, value, lease, prevKv: false, ignoreValue: false, ignoreLease: false }

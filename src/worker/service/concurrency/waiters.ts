@@ -4,6 +4,7 @@
  * so deleting a key wakes a single waiter.
  */
 
+import { EMPTY } from '../../../base/bytes.ts'
 import type { DecodedKeyValue } from '../../../etcd/concurrency.ts'
 import { rangeRequest } from '../../../mvcc/index.ts'
 import {
@@ -17,7 +18,6 @@ import type { ConcurrencyClient } from './client.ts'
 import { ifCreatedAt } from './requests.ts'
 
 const encoder = new TextEncoder()
-const EMPTY = new Uint8Array(0)
 const SLASH = 0x2f
 
 /** The key range of a queue. Its prefix is the queue's name followed by a slash. */
