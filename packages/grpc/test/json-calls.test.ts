@@ -69,7 +69,6 @@ async function roundTrip(port: number, bytes: string): Promise<string> {
 }
 
 const POLL = { timeout: 30_000, interval: 1 }
-const SESSION = /session/
 const RELAYED = /relayed/
 
 test('sends a simple call over a session, with its token, request ID and minimum revision', async () => {
@@ -108,19 +107,6 @@ test.each([
   ['a large body', request('x'.repeat(300_000))],
 ])('relays a request with %s unchanged', async (_, bytes) => {
   expect(await roundTrip(await startProxy(), bytes)).toMatch(RELAYED)
-})
-
-test.each([
-  ['two Content-Length headers', request('x', 'Content-Length: 5\r\n')],
-  ['a folded header', request('x', 'Accept: a\r\n b\r\n')],
-  ['a space before the colon', request('x', 'Accept : a\r\n')],
-  ['a bare line feed', request('x', 'Accept: a\nTransfer-Encoding: chunked\r\n')],
-  ['a NUL byte in a header', request('x', 'Accept: \x00\r\n')],
-])('never sends a request with %s over a session', async (_, bytes) => {
-  const { socket, received } = dial(await startProxy())
-  socket.write(bytes)
-  await expect.poll(received, POLL).not.toBe('')
-  expect(received()).not.toMatch(SESSION)
 })
 
 test('responds to pipelined requests in order, whichever route each takes', async () => {

@@ -133,6 +133,8 @@ async function restoreFile(
 
 /** Asserts that all members converge on the expected hash within a minute. */
 function expectConvergence(cluster: Cluster, expected: unknown): void {
+  // Members that fail to respond would match a null hash.
+  expect(expected).not.toBeNull()
   for (let i = 0; i < 60; i++) {
     cluster.run(1000)
     if (cluster.members.every((m) => JSON.stringify(hash(m)) === JSON.stringify(expected))) return
@@ -382,7 +384,6 @@ describe('a restore', () => {
   test('elects no leader while the only member with the restored state is down', async () => {
     const source = populatedCluster()
     const cluster = uninitialized(3, 5)
-    const expected = hash(source.m1)
     const initialMember = cluster.m1
     cluster.net.latency = () => 10
     await restoreFile(cluster, await takeSnapshot(memberClient(source.m1)))
@@ -393,7 +394,6 @@ describe('a restore', () => {
     cluster.run(31_000)
     cluster.m1.put('y', 'z')
     source.m1.put('y', 'z')
-    expect(expected).not.toBeNull()
     expectConvergence(cluster, hash(source.m1))
   })
 
