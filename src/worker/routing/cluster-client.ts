@@ -1,23 +1,21 @@
 /**
- * Routes a call to a cluster: it finds the cluster, tries the nearest member first, and fails over
- * to the others (call-failover.ts). If no member can serve the call, it synthesizes an error
- * response.
+ * Routes a call to a cluster: it finds the cluster (cluster-resolver.ts), tries the nearest member
+ * first, and fails over to the others (call-failover.ts). If no member can serve the call, it
+ * synthesizes an error response.
  */
 import { noSuchCluster } from '../../cluster/list.ts'
 import { decodeList } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
-import { Code, Errors, EtcdError, errorFields, isLoadShedding } from '../../errors.ts'
+import { type Code, Errors, EtcdError } from '../../errors.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { ClientCall, MemberClient, Target, VerifiedUser } from '../context/contract.ts'
 import { needsUser, rememberUser } from '../context/memory-owner.ts'
-import { reasonOf } from '../context/reason.ts'
 import {
   callWithKnownToken,
   callWithNewToken,
   isKnownToken,
   rememberIssued,
-  takeNetworkAttempt,
 } from '../identity/token-rate-limit.ts'
 import type { Call, CallResponse } from '../transport/call-batcher.ts'
 import { isServedLocally, laneOf } from '../transport/lanes.ts'
@@ -28,28 +26,20 @@ import {
   isWrite,
 } from './call-failover.ts'
 import type { RoutingScope } from './caller.ts'
-import { CREATION_POLL_MS, createDefaultCluster, notCreatedError } from './cluster-creation.ts'
-import {
-  type ClusterLocation,
-  forgetLocation,
-  knownLocation,
-  rememberLocation,
-} from './cluster-locations.ts'
-import { findSuccessor, knownSuccessor } from './default-generation.ts'
+import { type ClusterLocation, rememberLocation } from './cluster-locations.ts'
+import { type Directory, type Lookup, type Outcome, withCluster } from './cluster-resolver.ts'
 import {
   admissionError,
   clusterCreatingError,
-  decoyResponse,
-  findWithoutQuorum,
+  HIDING_DIRECTORY,
+  hidesClusters,
   isPasswordMethod,
-  revealsClusters,
   verifiedAt,
 } from './hidden-clusters.ts'
 import { eligibleMembers, knownVersion, type MemberAddress } from './member-addresses.ts'
 import {
   currentMembers,
   likelyMembers,
-  MIN_ATTEMPT_MS,
   preloadPeers,
   rankMembers,
   refreshMembers,
@@ -57,18 +47,10 @@ import {
 } from './member-call.ts'
 import { needsOwnLocation, withOwnLocation } from './own-location.ts'
 import { callerPoint } from './proximity.ts'
-import { remember } from './remember.ts'
 import { SettlePoll } from './settle-poll.ts'
 
 const { Method } = quorate.member
 
-/** The minimum interval between lookups of an unresponsive cluster, in milliseconds. */
-const RECHECK_INTERVAL_MS = 2000
-
-const TIMEOUT: CallResponse = errorFields('timeout')
-
-/** When each cluster's location was last looked up again in the default cluster. */
-const lastRecheck = new Map<string, number>()
 /** Returns a client for `target`. Its calls never reject: errors are returned as responses. */
 export function clusterClient(target: Target, caller: RoutingScope): MemberClient {
   const affinity: RoutingOptions['affinity'] = {}
@@ -132,17 +114,14 @@ interface RoutingOptions {
   readonly affinity: { last?: MemberAddress }
 }
 
-/** Either the final response, or the location to try next. */
-type Step = { readonly response: CallResponse } | { readonly next: ClusterLocation | EtcdError }
+type MembersResult = Pick<FailoverResult, 'response' | 'notCreated'>
 
-/** One call to a cluster. It follows the cluster if the cached location turns out to be stale. */
+/** One call to a cluster. */
 class ClusterCall {
   readonly #call: Call
   readonly #target: Target
   readonly #caller: RoutingScope
   readonly #options: RoutingOptions
-  /** Whether the caller must not learn which clusters exist. */
-  readonly #hidesClusters: boolean
   readonly #deadline: number
   /**
    * Whether the call fetches the rest of an earlier response. If so, it must stay on the same
@@ -151,13 +130,13 @@ class ClusterCall {
   readonly #continues: boolean
   /** Whether this is a write that an attempt may have applied. */
   #maybeApplied = false
+  #firstLocation: ClusterLocation | undefined
 
   constructor(call: Call, target: Target, caller: RoutingScope, options: RoutingOptions) {
     this.#call = call
     this.#target = target
     this.#caller = caller
     this.#options = options
-    this.#hidesClusters = call.authRequired === true && caller.authRequired !== false
     this.#deadline = Date.now() + (options.timeoutMs || PROPOSAL_TIMEOUT_MS)
     const { method } = call
     this.#continues =
@@ -165,78 +144,26 @@ class ClusterCall {
   }
 
   async send(): Promise<CallResponse> {
-    const response = await this.#findAndSend()
+    const { cluster } = this.#target
+    const lookup = { cluster, call: this.#call, caller: this.#caller, deadline: this.#deadline }
+    const outcome = await withCluster(directoryFor(lookup), lookup, (at) => this.#attempt(at))
+    const response = 'value' in outcome ? outcome.value : outcome.error
     return this.#maybeApplied ? afterUnknownAttempt(response) : response
   }
 
-  /** Finds the cluster and sends the call, repeating both if the cluster has moved. */
-  async #findAndSend(): Promise<CallResponse> {
-    let location: ClusterLocation | EtcdError | null = knownLocation(
-      this.#target.cluster,
-      this.#caller.env,
-    )
-    if (location === null && !this.#mayLookUp()) return Errors.tooManyAttempts().fields
-    for (;;) {
-      location ??= await this.#find()
-      if (location instanceof EtcdError)
-        return revealsClusters(location, this.#hidesClusters)
-          ? this.#decoyResponse()
-          : this.#lookupFailed(location)
-      const step = await this.#sendTo(location)
-      if ('next' in step) location = step.next
-      else {
-        const { response } = step
-        location = response.code ? await this.#successorOf(location, response) : null
-        if (location === null) return response
-        // An earlier attempt may have been applied to the old generation.
-        if (this.#call.retry && this.#call.requestId) return { ...TIMEOUT, unknown: true }
-      }
-    }
+  async #attempt(location: ClusterLocation): Promise<Outcome<CallResponse>> {
+    const call = this.#call
+    this.#firstLocation ??= location
+    // An earlier attempt may have been applied to the old cluster, so the new one must not get it.
+    if (location.key !== this.#firstLocation.key && call.retry && isWrite(call))
+      return { value: { ...Errors.timeout().fields, unknown: true } }
+    const { response, notCreated } = await (call.method === Method.SETTLE
+      ? this.#settleAt(location)
+      : this.#callAt(location))
+    return response.code && !this.#continues ? { error: response, notCreated } : { value: response }
   }
 
-  /** Returns the default cluster's new location if the call failed because it was replaced. */
-  async #successorOf(
-    location: ClusterLocation,
-    response: CallResponse,
-  ): Promise<ClusterLocation | null> {
-    if (this.#continues) return null
-    const reason = reasonOf(response)
-    if (reason === 'clusterReplacing') return findSuccessor(location, this.#caller)
-    return reason === 'memberNotFound' ? knownSuccessor(location, this.#caller) : null
-  }
-
-  /**
-   * Applies the network rate limit to a cluster lookup. Calls with a token are exempt, because
-   * `callWithNewToken` has already counted them.
-   */
-  #mayLookUp(): boolean {
-    const { token, method } = this.#call
-    return (
-      !this.#hidesClusters ||
-      !!token ||
-      isPasswordMethod(method) ||
-      takeNetworkAttempt(this.#caller.network ?? null)
-    )
-  }
-
-  /** Looks up the cluster. `former` is a location that is known to be stale. */
-  #find(former: ClusterLocation | null = null): Promise<ClusterLocation | EtcdError> {
-    const { cluster } = this.#target
-    return this.#hidesClusters
-      ? findWithoutQuorum(cluster, this.#caller, this.#deadline, former?.key ?? null)
-      : findLocation(cluster, this.#caller, this.#deadline, former !== null)
-  }
-
-  /** Returns a response that does not reveal whether the cluster exists. */
-  #decoyResponse(): Promise<CallResponse> {
-    return decoyResponse(this.#call, this.#caller, this.#deadline)
-  }
-
-  #sendTo(location: ClusterLocation): Promise<Step> {
-    return this.#call.method === Method.SETTLE ? this.#settleAt(location) : this.#callAt(location)
-  }
-
-  async #callAt(location: ClusterLocation): Promise<Step> {
+  async #callAt(location: ClusterLocation): Promise<MembersResult> {
     const { verified, firstSentAt, timeoutMs, forAll, affinity } = this.#options
     const call = this.#call
     const caller = this.#caller
@@ -244,8 +171,8 @@ class ClusterCall {
     const { member } = this.#target
     const isLocal = isServedLocally(call)
     const absent =
-      this.#hidesClusters &&
       member !== null &&
+      hidesClusters(call, caller) &&
       eligibleMembers(currentMembers(location), member, isLocal).length === 0
     if (absent && !isPasswordMethod(call.method)) {
       const rejection = await admissionError(call, location, deadline, caller, verified)
@@ -282,89 +209,28 @@ class ClusterCall {
       this.#maybeApplied = true
       call.retry = true
     }
-    return this.#onResult(location, version, result)
+    // Every member that was tried has been removed. Fetch the new membership from one of them.
+    const hasNewMembers = result.allStopped && (await refreshIfOlder(location, version, caller))
+    return hasNewMembers && Date.now() < deadline ? this.#callAt(location) : result
   }
 
   /**
    * Sends SETTLE like any other call, which admits the caller, and polls all members. To save a
    * round trip, both start together unless the caller may not be a user of this cluster.
    */
-  async #settleAt(location: ClusterLocation): Promise<Step> {
+  async #settleAt(location: ClusterLocation): Promise<MembersResult> {
     const { verified } = this.#options
     const identity = verified && { verified: verifiedAt(location, verified) }
     const poll = new SettlePoll({ ...this.#call, ...identity }, location, this.#caller)
     const isKnown = this.#call.tokenSeen || verified?.cluster === location.key
     try {
       const pending = this.#callAt(location)
-      if (isKnown || !this.#hidesClusters) poll.start()
-      const step = await pending
-      if ('next' in step || step.response.code) return step
-      return { response: await poll.finish(step.response) }
+      if (isKnown || !hidesClusters(this.#call, this.#caller)) poll.start()
+      const result = await pending
+      return result.response.code ? result : { response: await poll.finish(result.response) }
     } finally {
       poll.stop()
     }
-  }
-
-  /** Handles a result. `version` is this isolate's membership version when the call was sent. */
-  async #onResult(
-    location: ClusterLocation,
-    version: number,
-    result: FailoverResult,
-  ): Promise<Step> {
-    const { cluster } = this.#target
-    const { response } = result
-    const deleted = reasonOf(response) === 'clusterDeleted'
-    if (hasMoved(cluster, deleted, result.notCreated ?? false) && !this.#continues)
-      return this.#onMoved(location, deleted, result)
-    // Every member that was tried has been removed. Fetch the new membership from one of them and
-    // retry.
-    const { allStopped } = result
-    if (allStopped && (await refreshIfOlder(location, version, this.#caller)) && this.#hasTime)
-      return { next: location }
-    if (response.code === Code.Unavailable && !isLoadShedding(reasonOf(response)))
-      this.#caller.waitUntil(recheckLocation(cluster, location, this.#caller, this.#hidesClusters))
-    return result.notCreated ? this.#onNotCreated(location, response) : { response }
-  }
-
-  get #hasTime(): boolean {
-    return Date.now() < this.#deadline
-  }
-
-  async #onMoved(
-    location: ClusterLocation,
-    deleted: boolean,
-    result: FailoverResult,
-  ): Promise<Step> {
-    const { cluster } = this.#target
-    forgetLocation(cluster, location)
-    // The write may have been applied to the old cluster. It must not be repeated in the new one.
-    if (this.#maybeApplied) return { response: result.response }
-    const next = await this.#find(location)
-    if (next instanceof EtcdError || next.key !== location.key) return { next }
-    if (this.#isHidden) return { response: await this.#decoyResponse() }
-    return { response: deleted ? result.response : notCreatedError(location).fields }
-  }
-
-  /**
-   * Handles a cluster that has not been created. In local development, its first call creates it.
-   */
-  async #onNotCreated(location: ClusterLocation, response: CallResponse): Promise<Step> {
-    if (this.#isHidden) return { response: await this.#decoyResponse() }
-    if (!(this.#caller.autoCreate && location.key === DEFAULT_CLUSTER))
-      return { response: notCreatedError(location).fields }
-    if (Date.now() + CREATION_POLL_MS >= this.#deadline) return { response }
-    const failure = await createDefaultCluster(this.#deadline, this.#caller)
-    return failure === null ? { next: location } : { response: failure }
-  }
-
-  /** The client's own earlier attempt may have been applied, even if the lookup fails now. */
-  #lookupFailed({ code, fields }: EtcdError): CallResponse {
-    return this.#call.retry && code === Code.Unavailable ? { ...fields, unknown: true } : fields
-  }
-
-  /** Whether the existence of this cluster must be hidden from the caller. */
-  get #isHidden(): boolean {
-    return this.#hidesClusters && this.#target.cluster !== DEFAULT_CLUSTER
   }
 }
 
@@ -388,20 +254,27 @@ function continuationOrder(
   ]
 }
 
+const PLAIN_DIRECTORY: Directory = {
+  mayLookUp: () => true,
+  find: findLocation,
+  missing: (_, error) => error,
+}
+
+export function directoryFor({ call, caller }: Lookup): Directory {
+  return hidesClusters(call, caller) ? HIDING_DIRECTORY : PLAIN_DIRECTORY
+}
+
 /**
  * Looks up a cluster in the default cluster's list, and returns its location or an error. It first
- * tries a local read on a single member. That read may be stale, so it is skipped if `fresh` is
- * set. This function is only called for clusters that are not cached or have changed.
+ * tries a local read on a single member, unless that may return the same `stale` location.
  */
-export async function findLocation(
-  cluster: string,
-  caller: RoutingScope,
-  deadline: number,
-  fresh = false,
+async function findLocation(
+  { cluster, caller, deadline }: Lookup,
+  stale: ClusterLocation | null,
 ): Promise<ClusterLocation | EtcdError> {
   const client = clusterClient({ cluster: DEFAULT_CLUSTER, member: null }, caller)
   const body = new TextEncoder().encode(cluster)
-  for (const method of fresh ? [Method.CLUSTER_LIST] : [Method.CLUSTER_FIND, Method.CLUSTER_LIST]) {
+  for (const method of stale ? [Method.CLUSTER_LIST] : [Method.CLUSTER_FIND, Method.CLUSTER_LIST]) {
     const timeoutMs = Math.max(1, deadline - Date.now())
     const {
       code,
@@ -423,32 +296,6 @@ export async function findLocation(
     return clusterCreatingError(record)
   }
   return noSuchCluster(cluster)
-}
-
-/**
- * Refreshes a cluster's cached location after a call has failed on every member. The members may be
- * gone permanently, and the name may now belong to a new cluster.
- */
-export async function recheckLocation(
-  cluster: string,
-  location: ClusterLocation,
-  caller: RoutingScope,
-  hidesClusters: boolean,
-): Promise<void> {
-  const now = Date.now()
-  // The members of the original default cluster are themselves the authority on its successor.
-  if (location.key === DEFAULT_CLUSTER) return
-  if ((lastRecheck.get(cluster) ?? 0) > now - RECHECK_INTERVAL_MS) return
-  remember(lastRecheck, cluster, now)
-  if (cluster === DEFAULT_CLUSTER) {
-    await findSuccessor(location, caller)
-    return
-  }
-  const until = now + MIN_ATTEMPT_MS
-  const found = await (hidesClusters
-    ? findWithoutQuorum(cluster, caller, until)
-    : findLocation(cluster, caller, until))
-  if (found instanceof EtcdError && found.code === Code.NotFound) forgetLocation(cluster, location)
 }
 
 /**
@@ -482,12 +329,4 @@ async function refreshIfOlder(
   if (knownVersion(location.key) === version)
     await refreshMembers(location, currentMembers(location), caller)
   return knownVersion(location.key) > version
-}
-
-/**
- * Reports whether the cached location may be stale, because its members are deleted or
- * uninitialized.
- */
-export function hasMoved(cluster: string, deleted: boolean, notCreated: boolean): boolean {
-  return deleted || (notCreated && cluster !== DEFAULT_CLUSTER)
 }

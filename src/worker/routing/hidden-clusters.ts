@@ -9,6 +9,7 @@ import { Code, Errors, EtcdError, errorFields } from '../../errors.ts'
 import { hasFlag } from '../../etcd/methods.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { VerifiedUser } from '../context/contract.ts'
+import { takeNetworkAttempt } from '../identity/token-rate-limit.ts'
 import type { Call, CallResponse } from '../transport/call-batcher.ts'
 import { laneOf } from '../transport/lanes.ts'
 import { callWithFailover } from './call-failover.ts'
@@ -21,6 +22,7 @@ import {
   rememberAbsent,
   rememberLocation,
 } from './cluster-locations.ts'
+import type { Directory } from './cluster-resolver.ts'
 import { findSuccessor } from './default-generation.ts'
 import { eligibleMembers } from './member-addresses.ts'
 import {
@@ -47,9 +49,19 @@ export function clusterCreatingError({ name, restored }: ClusterRecord): EtcdErr
   )
 }
 
-/** Reports whether an error must be hidden because it would reveal which clusters exist. */
-export function revealsClusters(error: EtcdError, authRequired: boolean): boolean {
-  return authRequired && (error.code === Code.NotFound || error.reason === 'clusterCreating')
+/** The directory for a caller that must not learn which clusters exist. */
+export const HIDING_DIRECTORY: Directory = {
+  // `callWithNewToken` has already counted a call with a token, and logins have their own limit.
+  mayLookUp: ({ call, caller }) =>
+    !!call.token || isPasswordMethod(call.method) || takeNetworkAttempt(caller.network ?? null),
+  find: ({ cluster, caller, deadline }, stale) =>
+    findWithoutQuorum(cluster, caller, deadline, stale?.key),
+  missing: ({ cluster, call, caller, deadline }, error) =>
+    cluster === DEFAULT_CLUSTER ? error : decoyResponse(call, caller, deadline),
+}
+
+export function hidesClusters({ authRequired }: Call, caller: RoutingScope): boolean {
+  return authRequired === true && caller.authRequired !== false
 }
 
 /**
@@ -59,11 +71,11 @@ export function revealsClusters(error: EtcdError, authRequired: boolean): boolea
  * `staleKey` identifies a location that is known to be stale. That location is only returned if no
  * member reports a different one.
  */
-export async function findWithoutQuorum(
+async function findWithoutQuorum(
   cluster: string,
   caller: RoutingScope,
   deadline: number,
-  staleKey: string | null = null,
+  staleKey: string | undefined,
 ): Promise<ClusterLocation | EtcdError> {
   const defaultCluster = knownLocation(DEFAULT_CLUSTER, caller.env)
   if (defaultCluster === null || isAbsent(cluster, Date.now())) return noSuchCluster(cluster)
@@ -110,13 +122,6 @@ export async function findWithoutQuorum(
   return noSuchCluster(cluster)
 }
 
-/**
- * Replaces an error that would reveal whether a cluster exists with the error for an invalid token.
- */
-export function maskError(error: EtcdError, authRequired: boolean): EtcdError {
-  return revealsClusters(error, authRequired) ? Errors.invalidAuthToken() : error
-}
-
 /** Reports whether the method is part of a password check, which has its own rate limit. */
 export function isPasswordMethod(method: Call['method']): boolean {
   return hasFlag(method, 'password')
@@ -160,7 +165,7 @@ export async function admissionError(
  * make the timing match, it sends an equivalent call to the default cluster. The result is
  * discarded unless the call is a login, which gets an auth record that no password matches.
  */
-export async function decoyResponse(
+async function decoyResponse(
   { method, token, authRequired }: Call,
   caller: RoutingScope,
   deadline: number,

@@ -4,7 +4,7 @@
  */
 
 import { isOverloaded } from '../../base/platform-errors.ts'
-import { DEFAULT_CLUSTER, EDGE_ORIGIN } from '../../cluster/names.ts'
+import { EDGE_ORIGIN } from '../../cluster/names.ts'
 import { memberStub, unusableJurisdiction } from '../../durable/stub.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { WATCH_OPEN_MS } from '../../limits.ts'
@@ -17,18 +17,11 @@ import {
 } from '../context/contract.ts'
 import { errorFromResponse } from '../context/reason.ts'
 import type { RoutingScope } from './caller.ts'
-import {
-  clusterClient,
-  findLocation,
-  hasMoved,
-  recheckLocation,
-  resolveMembers,
-} from './cluster-client.ts'
-import { CREATION_POLL_MS, createDefaultCluster, notCreatedError } from './cluster-creation.ts'
-import { type ClusterLocation, forgetLocation, knownLocation } from './cluster-locations.ts'
-import { findSuccessor, knownSuccessor } from './default-generation.ts'
+import { clusterClient, directoryFor, resolveMembers } from './cluster-client.ts'
+import type { ClusterLocation } from './cluster-locations.ts'
+import { withCluster } from './cluster-resolver.ts'
 import { failOver, type RetryPolicy } from './failover.ts'
-import { findWithoutQuorum, maskError, verifiedAt } from './hidden-clusters.ts'
+import { verifiedAt } from './hidden-clusters.ts'
 import { decisiveMembers, type MemberAddress } from './member-addresses.ts'
 import { markDown, rankMembers } from './member-call.ts'
 import { callerPoint } from './proximity.ts'
@@ -42,75 +35,37 @@ type OpenResult =
 
 /** Opens a watch socket at `target`. Throws an EtcdError if no member accepts it. */
 export async function openMemberWatch(
-  { cluster, member }: Target,
+  target: Target,
   caller: RoutingScope,
   call: WatchCall,
 ): Promise<MemberSocket> {
-  if (call.authRequired || call.token !== null || call.verified !== null)
-    await checkAdmission({ cluster, member }, caller, call)
-  const deadline = Date.now() + WATCH_OPEN_MS
-  const hidesClusters = call.authRequired && caller.authRequired !== false
-  const point = callerPoint(caller.cf)
-  let found: ClusterLocation | EtcdError | null = knownLocation(cluster, caller.env)
-  for (;;) {
-    found ??= await (hidesClusters
-      ? findWithoutQuorum(cluster, caller, deadline)
-      : findLocation(cluster, caller, deadline))
-    if (found instanceof EtcdError) throw maskError(found, hidesClusters)
-    const location: ClusterLocation = found
-    const addresses = await resolveMembers(location, member, caller, true)
-    found = knownSuccessor(location, caller) ?? location
-    if (found !== location) continue
-    if (addresses.length === 0) throw Errors.memberNotFound()
-    const result = await openWithFailover(
-      location,
-      rankMembers(addresses, location.key, point),
-      deadline,
-      caller,
-      call,
-    )
-    if (!(result instanceof EtcdError)) return result
-    if (result.reason === 'overloaded') throw result
-    if (result.reason === 'clusterReplacing') {
-      found = (await findSuccessor(location, caller)) ?? result
-      continue
-    }
-    const uninitialized = result.reason === 'uninitialized'
-    if (hasMoved(cluster, result.reason === 'clusterDeleted', uninitialized)) {
-      forgetLocation(cluster, location)
-      found = await findLocation(cluster, caller, deadline, true)
-      if (!(found instanceof EtcdError) && found.key === location.key)
-        throw uninitialized ? notCreatedError(location) : result
-      continue
-    }
-    if (result.code === Code.Unavailable)
-      caller.waitUntil(recheckLocation(cluster, location, caller, hidesClusters))
-    if (!uninitialized) throw result
-    if (!caller.autoCreate || location.key !== DEFAULT_CLUSTER) throw notCreatedError(location)
-    if (Date.now() + CREATION_POLL_MS >= deadline) throw result
-    const failure = await createDefaultCluster(deadline, caller)
-    if (failure !== null) throw errorFromResponse(failure)
-  }
-}
-
-/**
- * Throws an EtcdError if the caller is not admitted, so that it never gets a socket to a member.
- */
-async function checkAdmission(
-  target: Target,
-  caller: RoutingScope,
-  { token, verified, authRequired }: WatchCall,
-): Promise<void> {
-  const response = await clusterClient(target, caller).call({
+  const { token, verified, authRequired } = call
+  const admission = {
     method: Method.AUTH_ADMIT,
     body: new Uint8Array(0),
     timeoutMs: WATCH_OPEN_MS,
     minRevision: 0,
     ...(authRequired ? { authRequired } : {}),
     ...(token === null ? {} : { token }),
-    ...(verified === null ? {} : { verified }),
+  }
+  // A caller that is not admitted never gets a socket to a member.
+  if (authRequired || token !== null || verified !== null) {
+    const identified = verified === null ? admission : { ...admission, verified }
+    const response = await clusterClient(target, caller).call(identified)
+    if (response.code) throw errorFromResponse(response)
+  }
+  const deadline = Date.now() + WATCH_OPEN_MS
+  const lookup = { cluster: target.cluster, call: admission, caller, deadline }
+  const outcome = await withCluster(directoryFor(lookup), lookup, async (location) => {
+    const addresses = await resolveMembers(location, target.member, caller, true)
+    if (addresses.length === 0) return { error: Errors.memberNotFound().fields }
+    const ranked = rankMembers(addresses, location.key, callerPoint(caller.cf))
+    const opened = await openWithFailover(location, ranked, deadline, caller, call)
+    if (!(opened instanceof EtcdError)) return { value: opened }
+    return { error: opened.fields, notCreated: opened.reason === 'uninitialized' }
   })
-  if (response.code) throw errorFromResponse(response)
+  if ('error' in outcome) throw errorFromResponse(outcome.error)
+  return outcome.value
 }
 
 /**

@@ -7,7 +7,7 @@ import { type CallResponse, Method } from '../../../src/worker/context/contract.
 import { callOptions } from '../../../src/worker/http/headers.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import { createCluster, initialMemberClient } from '../../../src/worker/routing/cluster-creation.ts'
-import { findWithoutQuorum } from '../../../src/worker/routing/hidden-clusters.ts'
+import { HIDING_DIRECTORY } from '../../../src/worker/routing/hidden-clusters.ts'
 import { openMemberWatch } from '../../../src/worker/routing/watch-client.ts'
 import { fetchNextPart } from '../../../src/worker/service/paging.ts'
 import { MAX_BATCHES_IN_FLIGHT } from '../../../src/worker/transport/call-batcher.ts'
@@ -109,7 +109,14 @@ describe('with scripted members', () => {
       () => initialMemberClient(clusterRecord(cluster), fake.caller).call(read(Method.RESTORE)),
     ],
     ['a cluster lookup', () => client('not-cached').call(read(Method.RANGE))],
-    ['a lookup without a quorum', () => findWithoutQuorum('other', fake.caller, Date.now() + 7000)],
+    [
+      'a lookup without a quorum',
+      () =>
+        HIDING_DIRECTORY.find(
+          { cluster: 'other', call: {}, caller: fake.caller, deadline: Date.now() + 7000 },
+          null,
+        ),
+    ],
   ])('%s makes one request', async (_, call) => {
     script(overloaded)
     script(overloaded, MEMBERS, 'default')
