@@ -63,7 +63,6 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
     member: () => import('./commands/member.ts'),
     replicas: () => import('./commands/replicas.ts'),
     endpoint: () => import('./commands/endpoint.ts'),
-    top: () => import('./commands/top.ts'),
     'move-leader': () => import('./commands/move-leader.ts'),
     alarm: () => import('./commands/alarm.ts'),
     defrag: () => import('./commands/defrag.ts'),

@@ -29,7 +29,6 @@ const WITHOUT_ROW: Readonly<Record<string, string>> = {
   deploy: 'creates this shape in deploy.test.ts',
   fault: 'needs a process per member, and runs in runbooks.test.ts',
   'make-mirror': 'runs in commands.test.ts',
-  top: 'needs a terminal',
   'check perf': 'takes a minute',
   'check datascale': 'writes 10,000 keys',
 }
