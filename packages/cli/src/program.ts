@@ -87,7 +87,6 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
     role: () => import('./commands/role.ts'),
   },
   'Other commands:': {
-    check: () => import('./commands/check.ts'),
     completion: () => import('./commands/completion.ts'),
     version: () => import('./commands/version.ts'),
   },

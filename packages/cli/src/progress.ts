@@ -20,8 +20,7 @@ export function progress(done: number, total: number, size = formatSize(total)):
   const seconds = (performance.now() - startedAt) / 1000
   const left = Math.ceil((seconds / done) * (total - done))
   const percent = Math.floor((100 * done) / total)
-  const share = size === '' ? `${percent}%` : `${percent}% of ${size}`
-  const line = `\r${share}, ${Number.isFinite(left) ? left : '?'} s left\x1b[K`
+  const line = `\r${percent}% of ${size}, ${Number.isFinite(left) ? left : '?'} s left\x1b[K`
   if (line !== lastLine) process.stderr.write(line)
   lastLine = line
 }

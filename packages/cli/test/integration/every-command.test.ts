@@ -29,8 +29,6 @@ const WITHOUT_ROW: Readonly<Record<string, string>> = {
   deploy: 'creates this shape in deploy.test.ts',
   fault: 'needs a process per member, and runs in runbooks.test.ts',
   'make-mirror': 'runs in commands.test.ts',
-  'check perf': 'takes a minute',
-  'check datascale': 'writes 10,000 keys',
 }
 
 const { url, dir, q } = await startDeployed(afterAll)
