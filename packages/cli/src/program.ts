@@ -78,7 +78,6 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
     snapshot: () => import('./commands/snapshot.ts'),
     recover: () => import('./commands/recover.ts'),
     migrate: () => import('./commands/migrate.ts'),
-    'make-mirror': () => import('./commands/make-mirror.ts'),
   },
   'Authentication:': {
     profile: () => import('./commands/profile.ts'),

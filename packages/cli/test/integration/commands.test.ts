@@ -6,10 +6,10 @@ import { join } from 'node:path'
 import { buffer, text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { op } from '@quorate/client'
-import { afterAll, expect, test, vi } from 'vitest'
+import { afterAll, expect, test } from 'vitest'
 import { root } from '../../../../test/harness/processes.ts'
 import { quorate as run } from '../run.ts'
-import { ROOT, startDeployed } from './deployment.ts'
+import { startDeployed } from './deployment.ts'
 
 const { url, dir, q } = await startDeployed(afterAll)
 
@@ -113,53 +113,6 @@ test('lease timetolive prints the exact bytes of attached keys', async () => {
   await lease.revoke()
 })
 
-test('make-mirror copies existing keys and later changes', async () => {
-  await quorate('put', 'm/1', 'one')
-  // --cluster-name applies only to the source.
-  const command = [
-    '--cluster-name',
-    'default',
-    'make-mirror',
-    `${url}/clusters/default`,
-    '--dest-user',
-    ROOT,
-  ]
-  const mirror = spawnCli(...command, '--prefix', 'm/', '--dest-prefix', 'copy/')
-  const expectCopy = async (expected: string) => {
-    await vi.waitFor(async () => expect(await quorate('get', '--prefix', 'copy/')).toBe(expected), {
-      timeout: 60_000,
-    })
-  }
-  await expectCopy('copy/1\none\n')
-  await quorate('put', 'm/2', 'two')
-  await quorate('del', 'm/1')
-  await expectCopy('copy/2\ntwo\n')
-  const exited = waitForExit(mirror)
-  mirror.kill('SIGINT')
-  await exited
-})
-
-test('make-mirror copies values that do not fit in one transaction', async () => {
-  const value = 'x'.repeat(100_000)
-  await Promise.all(Array.from({ length: 20 }, (_, i) => q.put(`large/${i}`, value)))
-  const mirror = spawnCli(
-    'make-mirror',
-    url,
-    '--dest-user',
-    ROOT,
-    '--prefix',
-    'large/',
-    '--dest-prefix',
-    'copies/',
-  )
-  const exited = waitForExit(mirror)
-  await vi.waitFor(async () => expect(await q.count({ prefix: 'copies/' })).toBe(20), {
-    timeout: 60_000,
-  })
-  mirror.kill('SIGINT')
-  await exited
-})
-
 test.each([
   'get --prefix m/',
   'put f x',
@@ -175,6 +128,7 @@ test.each([
   'auth status',
   'version',
 ])('%s supports every output format', async (command) => {
+  await q.put('m/1', 'one')
   for (const format of ['json', 'jsonl', 'fields', 'table']) {
     const output = await quorate(...command.split(' '), '-w', format)
     // A response without rows prints nothing as a table or as JSON lines.

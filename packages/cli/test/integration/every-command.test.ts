@@ -28,7 +28,6 @@ const WITHOUT_ROW: Readonly<Record<string, string>> = {
   etcd: 'starts its own cluster',
   deploy: 'creates this shape in deploy.test.ts',
   fault: 'needs a process per member, and runs in runbooks.test.ts',
-  'make-mirror': 'runs in commands.test.ts',
 }
 
 const { url, dir, q } = await startDeployed(afterAll)

@@ -170,7 +170,7 @@ async function runBatches<T extends Pick<ImportChange, 'key' | 'item'>>(
 }
 
 /** Splits items into batches that each fit in a transaction. An oversized item gets its own. */
-export function* splitIntoBatches<T>(
+function* splitIntoBatches<T>(
   items: readonly T[],
   bytesOf: (item: T) => number,
 ): Generator<readonly T[]> {
