@@ -109,8 +109,7 @@ export async function run(argv: readonly string[]): Promise<void> {
     // `help lease grant` is `lease grant --help`.
     const words = argv[0] === 'help' && argv.length > 1 ? [...argv.slice(1), '--help'] : argv
     const { operands } = addGlobals(new Command().exitOverride()).parseOptions([...words])
-    const program = await programWith(fullName(operands[0]))
-    addAbbreviations(program, operands)
+    const program = await programWith(operands[0])
     if (words.includes('--all')) program.addHelpText('after', FULL_HELP_FOOTER)
     else program.helpInformation = () => overview(program.description(), GROUPS)
     const args = withPlainFlags(program, words)
@@ -120,32 +119,6 @@ export async function run(argv: readonly string[]): Promise<void> {
     if (!(error instanceof CommanderError)) throw error
     // Commander has already printed the message. Exit code 0 means that help was requested.
     process.exitCode = error.exitCode === 0 ? EXIT.success : exitCodeOf(error)
-  }
-}
-
-/** Resolves an exact name or an unambiguous prefix. As in etcdctl, `mem li` means `member list`. */
-function resolvePrefix(names: readonly string[], prefix: string): string | undefined {
-  const matches = names.filter((name) => name.startsWith(prefix))
-  return matches.length === 1 ? matches[0] : matches.find((name) => name === prefix)
-}
-
-const NAMES = ['help', ...GROUPS.flatMap(([, names]) => names)]
-
-function fullName(word: string | undefined): string | undefined {
-  return word === undefined ? undefined : (resolvePrefix(NAMES, word) ?? word)
-}
-
-/** Registers the abbreviations in `words` as aliases of their commands. */
-function addAbbreviations(program: Command, words: readonly string[]): void {
-  let { commands } = program
-  let names: readonly string[] = NAMES
-  for (const word of words) {
-    const name = resolvePrefix(names, word)
-    const next = commands.find((command) => command.name() === name)
-    if (next === undefined) return
-    if (name !== word) next.alias(word)
-    commands = next.commands
-    names = commands.map((command) => command.name())
   }
 }
 

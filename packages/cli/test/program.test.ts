@@ -161,23 +161,13 @@ test('builds a range from a key, a range end, --prefix or --from-key', () => {
   expect(() => range('a', 'b', { prefix: true })).toThrow('a range end cannot be used')
 })
 
-test('accepts an unambiguous prefix of a command name', async () => {
-  const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
-  const err = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
-  const outputOf = async (...words: readonly string[]) => {
-    out.mockClear()
-    err.mockClear()
-    await run(words)
-    return [...out.mock.calls, ...err.mock.calls].map(([chunk]) => String(chunk)).join('')
-  }
-  expect(await outputOf('mem', 'li', '--help')).toContain('List all members')
-  expect(await outputOf('help', 'le', 'gr')).toContain('Create a lease')
-  // Ambiguous: matches both compaction and completion.
-  expect(await outputOf('comp')).toContain("unknown command 'comp'")
-  expect(await outputOf('h', 'foo')).toContain("unknown command 'h'")
-  out.mockRestore()
-  err.mockRestore()
-  process.exitCode = 0
+test.each([
+  ['mem list', "unknown command 'mem'"],
+  ['compact 5', 'Did you mean compaction?'],
+  ['user del ann', "unknown command 'del'"],
+])('rejects the abbreviation in %s', async (line, error) => {
+  const { code, err } = await quorate(line.split(' '))
+  expect([code, err]).toEqual([1, expect.stringContaining(error)])
 })
 
 test('--version prints only the package version', async () => {
