@@ -25,7 +25,6 @@ const PAGES = [
   ['changes', '/ui#/changes/', 'Raise the limit'],
   ['key', '/ui#/key/config/rate-limits', 'burst'],
   ['leases', '/ui#/leases', 'Granted TTL'],
-  ['latency', '/ui#/latency', 'Latency from this browser'],
   ['cluster', '/ui#/cluster', 'Leader changes'],
   ['access', '/ui#/access', 'deploy-bot'],
   ['operations', '/ui#/operations', 'auth enable'],
@@ -107,10 +106,6 @@ try {
     await page.goto(url + path)
     await page.getByText(text).filter({ visible: true }).first().waitFor()
     if (name === 'reference') await page.getByRole('link', { name: text }).click()
-    if (name === 'latency' && process.argv[2] !== undefined) {
-      await page.getByRole('button', { name: 'Measure' }).click()
-      await page.getByText('Median, with').waitFor({ timeout: 120_000 })
-    }
     await capture(page, name)
   }
 } finally {

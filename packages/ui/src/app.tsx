@@ -12,7 +12,6 @@ const AccessView = lazy(async () => (await import('./access/access-view.tsx')).A
 const ChangesPage = lazy(async () => (await import('./changes/pages.tsx')).ChangesPage)
 const RevisionPage = lazy(async () => (await import('./changes/pages.tsx')).RevisionPage)
 const ClusterView = lazy(async () => (await import('./cluster/cluster-view.tsx')).ClusterView)
-const LatencyView = lazy(async () => (await import('./latency/latency-view.tsx')).LatencyView)
 const LeasesView = lazy(async () => (await import('./leases/leases-view.tsx')).LeasesView)
 const OperationsView = lazy(
   async () => (await import('./operations/operations-view.tsx')).OperationsView,
@@ -48,8 +47,6 @@ function Page({ session, route }: { readonly session: Session; readonly route: R
       return <RevisionPage session={session} revision={route.revision} />
     case 'access':
       return <AccessView session={session} />
-    case 'latency':
-      return <LatencyView session={session} />
     case 'operations':
       return <OperationsView session={session} />
     case 'unknown':

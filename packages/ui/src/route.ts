@@ -1,7 +1,7 @@
 /** The dashboard's pages and their parameters. This module does not need a browser. */
 import type { Raw } from './keys/raw.ts'
 
-export const SIMPLE_PAGES = ['cluster', 'leases', 'access', 'latency', 'operations'] as const
+export const SIMPLE_PAGES = ['cluster', 'leases', 'access', 'operations'] as const
 
 export type Route =
   | { readonly page: 'overview' | 'unknown' | (typeof SIMPLE_PAGES)[number] }

@@ -7,8 +7,8 @@ import { hasReason } from './reason.ts'
 
 export interface Session {
   readonly client: Client
-  /** Returns a client for one member, or for the nearest if null. The caller must close it. */
-  readonly member: (name: string | null) => Client
+  /** Returns a client for one member. The caller must close it. */
+  readonly member: (name: string) => Client
   /**
    * Calls one of Quorate's own endpoints. `path` is relative to the cluster's URL. Throws on an
    * error status.
@@ -125,10 +125,8 @@ async function open({ user, token, ranges: stored }: Login): Promise<Session | n
   return {
     ended,
     client: connect({ url: clusterURL, session: true, ...credentials() }),
-    member: (name) => {
-      const memberUrl = name === null ? clusterURL : `${clusterURL}/members/${name}`
-      return connect({ url: memberUrl, session: false, ...credentials() })
-    },
+    member: (name) =>
+      connect({ url: `${clusterURL}/members/${name}`, session: false, ...credentials() }),
     request: (path, init) => fetchOrThrow(`${clusterURL}${path}`, token, init),
     authorization: token,
     user: user ?? null,

@@ -1,6 +1,5 @@
 /** The navigation: a sidebar, or a bar with a menu button on narrow screens. */
 import {
-  Gauge,
   History,
   KeyRound,
   LayoutDashboard,
@@ -26,7 +25,6 @@ const LINKS = [
   { title: 'Changes', icon: History, to: { page: 'changes', prefix: '' } },
   { title: 'Leases', icon: Timer, to: { page: 'leases' } },
   { title: 'Cluster', icon: Server, to: { page: 'cluster' } },
-  { title: 'Latency', icon: Gauge, to: { page: 'latency' } },
   { title: 'Access', icon: Users, to: { page: 'access' } },
   { title: 'Operations', icon: Wrench, to: { page: 'operations' } },
 ] as const

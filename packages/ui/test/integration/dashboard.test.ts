@@ -225,19 +225,6 @@ test('adds, promotes and removes a member, and explains the effect of each step'
   await page.getByRole('row', { name: /^m4/ }).waitFor({ state: 'detached' })
 })
 
-test('measures the latency to each member and deletes its test keys', async () => {
-  const page = await open('/ui#/latency')
-  await button(page, 'Measure').click()
-  await page.getByText('Median, with minimum and maximum').waitFor()
-  for (const target of ['nearest', 'm1', 'm2', 'm3']) {
-    const row = page.getByRole('row', {
-      name: new RegExp(`^${target}( [\\d.]+ ms [\\d.]+–[\\d.]+){4}$`),
-    })
-    expect(await row.count(), target).toBe(1)
-  }
-  expect(await q.getAll({ prefix: 'latency/' })).toHaveLength(0)
-})
-
 test('shows a lock’s holder and the leases of its waiters', async () => {
   const lock = await q.lock('nightly')
   const waiting = q.lock('nightly')
@@ -316,7 +303,6 @@ const PAGES: Record<
       expect(await button(page, 'Disable authentication').count()).toBe(0)
     },
   ],
-  latency: ['latency', ({ page }) => button(page, 'Measure').waitFor()],
   operations: [
     'operations',
     async ({ page, user, isRoot }) => {

@@ -42,7 +42,7 @@ test('lets the cluster fall asleep, and does not wake it', async () => {
 })
 
 test('has menus and a phone navigation that work with the keyboard', async () => {
-  const page = await openPage(`${url}/ui#/latency`)
+  const page = await openPage(`${url}/ui#/leases`)
   onTestFinished(async () => void (await page.evaluate('localStorage.clear()')))
   const focused = (name: string) => page.getByLabel(name).and(page.locator(':focus')).waitFor()
   await page.setViewportSize({ width: 390, height: 800 })
@@ -64,8 +64,8 @@ test('has menus and a phone navigation that work with the keyboard', async () =>
 })
 
 test('offers a reload if a deploy has removed the code of a page', async () => {
-  const page = await openPage(`${url}/ui#/latency`)
-  await button(page, 'Measure').waitFor()
+  const page = await openPage(`${url}/ui#/leases`)
+  await page.getByRole('heading', { name: 'Leases', level: 1 }).waitFor()
   await page.route('**/chunk-*.js', (route) => route.fulfill({ status: 404 }))
   await page.getByRole('link', { name: 'Access' }).click()
   await button(page, 'Reload').waitFor()
