@@ -32,7 +32,7 @@ const config: KnipConfig = ({ production }) => ({
         'src/{index,main,rpc,testing/index}.{ts,tsx}!',
         // Bundled by path, not imported.
         'src/**/*.worker.ts!',
-        'src/{runtime/built.ts,reference/main.tsx,keys/descriptors.ts}!',
+        'src/{runtime/built.ts,keys/descriptors.ts}!',
         '{scripts,test}/**/*.ts',
       ],
       project: ['src/**/*.{ts,tsx}!'],

@@ -1,2 +1,2 @@
-/** The pages at `/ui` and `/docs` and the files that they load, keyed by path. */
+/** The page at `/ui`, the files that it loads and `/openapi.json`, keyed by path. */
 export const assets: Readonly<Record<string, { readonly type: string; readonly body: string }>>

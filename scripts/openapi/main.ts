@@ -10,8 +10,9 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { buildDocument, type Recorded } from './document.ts'
-import { type Document, renderHttpReference } from './page.ts'
+import { renderHttpReference } from './page.ts'
 import { record } from './record.ts'
+import type { Document } from './schema.ts'
 
 const [FILE = '', PAGE = ''] = ['openapi.json', 'reference/http.md'].map((name) =>
   fileURLToPath(new URL(`../../docs/${name}`, import.meta.url).href),

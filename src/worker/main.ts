@@ -1,4 +1,4 @@
-/** Wrangler's `main`: the Worker of index.ts, with the dashboard and the API reference. */
+/** Wrangler's `main`: the Worker of index.ts, with the dashboard and the OpenAPI document. */
 import { assets } from '@quorate/ui/assets'
 import { createEdge } from './edge.ts'
 

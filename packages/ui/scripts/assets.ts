@@ -20,21 +20,10 @@ export interface Asset {
 
 const TYPES = { js: 'text/javascript; charset=utf-8', css: 'text/css; charset=utf-8' } as const
 
-/** Maps each entry point to its output name. */
-const PAGES = {
-  'main.tsx': 'app',
-  'style.css': 'style',
-  'reference/main.tsx': 'reference',
-  'reference/style.css': 'reference',
-}
-
 function bundle() {
   return buildSync({
     absWorkingDir: root,
-    entryPoints: Object.entries(PAGES).map(([file, out]) => ({
-      in: `packages/ui/src/${file}`,
-      out,
-    })),
+    entryPoints: { app: 'packages/ui/src/main.tsx', style: 'packages/ui/src/style.css' },
     // The name includes a content hash, so browsers can cache the file forever.
     entryNames: '[name]-[hash]',
     chunkNames: 'chunk-[hash]',
@@ -55,30 +44,20 @@ function bundle() {
   })
 }
 
-/**
- * Returns the assets by path: the dashboard at `/ui`, the API reference at `/docs`, and their
- * files.
- */
+/** Returns the assets by path: the dashboard at `/ui`, its files, and `/openapi.json`. */
 function createAssets(): Record<string, Asset> {
   const { outputFiles, metafile } = bundle()
   const assets: Record<string, Asset> = {}
-  const pages = new Map(
-    [
-      ['/ui', 'src/index.html'],
-      ['/docs', 'src/reference/index.html'],
-    ].map(([path = '', file = '']) => [path, readFileSync(join(packageDir, file), 'utf8')]),
-  )
+  let page = readFileSync(join(packageDir, 'src/index.html'), 'utf8')
   for (const { path, text } of outputFiles) {
     const name = path.slice(path.lastIndexOf('/') + 1)
     const [, stem, extension] = /^(\w+)-.*\.(js|css)$/.exec(name) ?? []
     if (extension === undefined) throw new Error(`esbuild produced an unexpected file: ${name}`)
     assets[`/ui/${name}`] = { type: TYPES[extension as keyof typeof TYPES], body: text }
-    for (const [path, page] of pages)
-      pages.set(path, page.replace(`ui/${stem}.${extension}`, `ui/${name}`))
+    page = page.replace(`ui/${stem}.${extension}`, `ui/${name}`)
   }
   const icon = `data:image/svg+xml,${encodeURIComponent(readFileSync(join(root, LOGO), 'utf8'))}`
-  for (const [path, page] of pages)
-    assets[path] = { type: 'text/html; charset=utf-8', body: page.replace('data:,', icon) }
+  assets['/ui'] = { type: 'text/html; charset=utf-8', body: page.replace('data:,', icon) }
   const legal = licenses(Object.keys(metafile.inputs))
   assets['/ui/licenses.txt'] = { type: 'text/plain; charset=utf-8', body: legal }
   const openapi = JSON.stringify(JSON.parse(readFileSync(join(root, OPENAPI), 'utf8')))

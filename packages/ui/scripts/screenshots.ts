@@ -28,7 +28,6 @@ const PAGES = [
   ['cluster', '/ui#/cluster', 'Leader changes'],
   ['access', '/ui#/access', 'deploy-bot'],
   ['operations', '/ui#/operations', 'auth enable'],
-  ['reference', '/docs', 'Get keys'],
 ] as const
 const IN_DOCS: readonly string[] = ['overview', 'keys', 'changes']
 
@@ -105,7 +104,6 @@ try {
   for (const [name, path, text] of PAGES) {
     await page.goto(url + path)
     await page.getByText(text).filter({ visible: true }).first().waitFor()
-    if (name === 'reference') await page.getByRole('link', { name: text }).click()
     await capture(page, name)
   }
 } finally {

@@ -4,12 +4,12 @@ import { buildAssets } from '../scripts/assets.ts'
 
 const assets = buildAssets()
 
-test.each(['/ui', '/docs'])('%s initially loads less than 100 kB', (page) => {
-  const { body = '' } = assets[page] ?? {}
+test('the dashboard initially loads less than 100 kB', () => {
+  const { body = '' } = assets['/ui'] ?? {}
   const files = [...body.matchAll(/(?:src|href)="(ui\/[^"]+)"/g)].map(([, path]) => `/${path}`)
   expect(files).toHaveLength(2)
   // A Set's iterator also visits the static imports that the loop adds.
-  const loaded = new Set([page, ...files])
+  const loaded = new Set(['/ui', ...files])
   for (const path of loaded)
     for (const [, name] of assets[path]?.body.matchAll(/(?:from|import)"\.\/([^"]+)"/g) ?? [])
       loaded.add(`/ui/${name}`)

@@ -41,7 +41,7 @@ test.each(INVALID)('createQuorate rejects the options %o', (options, text) => {
 
 test('createQuorate accepts only the files of a dashboard', () => {
   const dashboard = { '/ui': { type: 'text/html', body: '' } }
-  for (const wrong of [true, null, '/ui', {}, { dashboard }, { ...dashboard, '/docs': null }])
+  for (const wrong of [true, null, '/ui', {}, { dashboard }, { ...dashboard, '/ui/app.js': null }])
     expect(() => createQuorate(env, { dashboard: wrong as never })).toThrow(/dashboard must be/)
   createQuorate(env, { dashboard })
   createQuorate(env, { dashboard: undefined })

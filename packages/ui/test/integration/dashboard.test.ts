@@ -48,19 +48,6 @@ test('allows only its own scripts and styles, and cannot be framed', async () =>
   expect(foreign.status).toBe(403)
 })
 
-test('serves interactive documentation of the HTTP API', async () => {
-  const { url } = await sharedCluster()
-  await connect({ url, session: false }).put('flags/dark', 'on')
-  const page = await openPage(`${url}/docs`)
-  await page.getByRole('searchbox').fill('get keys')
-  await page.getByRole('link', { name: 'Get keys' }).click()
-  await button(page, 'Send').click()
-  await page.getByRole('heading', { name: 'Response 200' }).waitFor()
-  // The example request reads the prefix flags/, and the page decodes base64 values as text.
-  await page.getByText('kvs[0].value on').waitFor()
-  await checkLooks(page, 'docs')
-})
-
 test('shows the members, transfers leadership, compacts and saves a snapshot', async () => {
   const page = await open('/ui#/cluster')
   const leader = page.getByRole('row', { name: /leader/ }).filter({ hasNotText: 'Make leader' })

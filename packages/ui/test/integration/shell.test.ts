@@ -59,7 +59,7 @@ test('has menus and a phone navigation that work with the keyboard', async () =>
   await page.keyboard.press('Enter')
   await page.getByRole('link', { name: 'Cluster' }).press('Enter')
   await page.locator('main:focus', { hasText: 'Members' }).waitFor()
-  await page.goto(`${url}/docs`)
+  await page.reload()
   await page.locator('html[data-theme=dark]').waitFor()
 })
 
