@@ -31,7 +31,6 @@ export async function clientTo(
     urls,
     cluster: globals.clusterName,
     timeout: globals.commandTimeout,
-    session: false,
     fetch: globals.explain ? (await import('./explain.ts')).withExplain(fetch) : fetch,
     ...(await resolveCredentials(globals)),
     ...overrides,

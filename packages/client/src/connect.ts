@@ -1,7 +1,6 @@
 /** Creates a client from its options. */
-import { AdaptiveTransport } from './adaptive.ts'
 import { BindingTransport, isBinding, scopeOfBinding } from './binding.ts'
-import { Caller, type Credentials, isWorker, type Scope } from './caller.ts'
+import { Caller, type Credentials, type Scope } from './caller.ts'
 import {
   BOOLEAN,
   BYTES,
@@ -20,6 +19,7 @@ import {
 import { Client } from './client.ts'
 import { HTTPTransport } from './http.ts'
 import { type Bytes, KeySpace, toBytes } from './keys.ts'
+import { SessionTransport } from './session-transport.ts'
 import type { Platform } from './streams.ts'
 import type { Binding, RequestLocation, Transport } from './transport.ts'
 
@@ -33,14 +33,11 @@ export interface ConnectOptions extends Credentials, Platform {
    */
   readonly urls?: readonly string[] | undefined
   /**
-   * Whether to multiplex calls and watches over one WebSocket. Only Quorate supports this.
+   * Whether to multiplex calls and watches over one WebSocket, which stays open from the first call
+   * until `close()`. Only Quorate supports this. Default: `false`.
    *
-   * - `true`: keeps a session open from the first call until `close()`.
-   * - `false`: never opens a session.
-   * - Default: opens a session while the call rate is high.
-   *
-   * In Workers the default is `false`, because a WebSocket belongs to a single request. A Durable
-   * Object can pass `true`. If another object or request uses the client, it falls back to HTTP.
+   * In Workers, a WebSocket belongs to a single request, so use this only in a Durable Object. If
+   * another object or request uses the client, it falls back to HTTP.
    */
   readonly session?: boolean | undefined
   /** The name of a cluster in a Quorate deployment. Omit it to use the default cluster. */
@@ -140,9 +137,8 @@ function createTransports(options: ConnectOptions, heartbeat: number): Transport
   const { username, password, token } = options
   if (username === undefined ? password !== undefined : token !== undefined)
     invalid('connect: pass either username and password, or token')
-  const { session = isWorker ? false : undefined } = options
   return urls.map((endpoint) => {
     const http = new HTTPTransport(endpoint, cluster, options, heartbeat)
-    return session === false ? http : new AdaptiveTransport(http, options, heartbeat, session)
+    return options.session ? new SessionTransport(http, options, heartbeat) : http
   })
 }

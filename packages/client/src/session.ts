@@ -34,8 +34,6 @@ export class Session {
   readonly opened: Promise<boolean>
   readonly #socket: WebSocket
   readonly #watchdog: ReturnType<typeof startWatchdog>
-  /** The session closes after this many milliseconds without a call. */
-  readonly #idleMs: number
   readonly #calls = new Map<number, PendingCall>()
   /**
    * The sentinel for a stream that ended normally. It is not a module constant, because creating an
@@ -52,17 +50,11 @@ export class Session {
   #batch = emptyBatch()
   #bytes = 0
   #maxBytes = DEFAULT_MAX_MESSAGE_BYTES
-  #cancelIdleTimer = (): void => {}
+  #cancelClose = (): void => {}
 
   /** `socket` must be open or connecting. `token` is the auth token that was used to open it. */
-  constructor(
-    socket: WebSocket,
-    token: string | undefined,
-    heartbeat: number,
-    idleMs = Number.POSITIVE_INFINITY,
-  ) {
+  constructor(socket: WebSocket, token: string | undefined, heartbeat: number) {
     this.#token = token
-    this.#idleMs = idleMs
     this.opened = new Promise((resolve) => {
       this.#onOpened = resolve
     })
@@ -87,7 +79,7 @@ export class Session {
     this.#isOpen = true
     this.#onOpened(true)
     this.#flush()
-    this.#resetIdleTimer()
+    this.#closeIfDrained()
   }
 
   /** Whether the session accepts new calls. */
@@ -174,7 +166,7 @@ export class Session {
       chunks: [],
       isSent: false,
     })
-    this.#cancelIdleTimer()
+    this.#cancelClose()
     return {
       send: (nextRequest) => {
         const request = encode(rpc.request, nextRequest)
@@ -189,7 +181,7 @@ export class Session {
     if (!this.#calls.delete(id)) return
     this.#reserve(CALL_OVERHEAD_BYTES)
     this.#batch.cancels.push(id)
-    this.#resetIdleTimer()
+    this.#closeIfDrained()
   }
 
   /** Reserves space in the outgoing batch, which is flushed in a microtask or when it is full. */
@@ -243,7 +235,7 @@ export class Session {
       this.#isDraining = true
     for (const response of responses) this.#onResponse(response)
     if (drain !== undefined) this.#expireKeepAlives()
-    this.#resetIdleTimer()
+    this.#closeIfDrained()
   }
 
   /**
@@ -278,16 +270,16 @@ export class Session {
     else listener.onEnd(code === 0 ? this.#ended : errorFromResponse(reply))
   }
 
-  #resetIdleTimer(): void {
-    this.#cancelIdleTimer()
-    if (this.#calls.size === 0)
-      this.#cancelIdleTimer = after(this.#isDraining ? 0 : this.#idleMs, () => this.close())
+  /** Closes a draining session once its last call has ended. */
+  #closeIfDrained(): void {
+    this.#cancelClose()
+    if (this.#isDraining && this.#calls.size === 0) this.#cancelClose = after(0, () => this.close())
   }
 
   #end(error: string): void {
     if (this.#isClosed) return
     this.#isClosed = true
-    this.#cancelIdleTimer()
+    this.#cancelClose()
     this.#watchdog.stop()
     this.#onOpened(false)
     this.#use((socket) => socket.close())

@@ -44,13 +44,13 @@ const WRITES = [
 ] as const
 
 async function clientOf(url: string, name: string): Promise<Client> {
-  const anonymous = connect({ url, session: false })
+  const anonymous = connect({ url })
   const { token } = await anonymous.call(rpc.Authenticate, { name, password: PASSWORD })
-  return connect({ url, session: false, token })
+  return connect({ url, token })
 }
 
 async function seed(url: string): Promise<void> {
-  const admin = connect({ url, session: false })
+  const admin = connect({ url })
   const bytes = (text: string) => new TextEncoder().encode(text)
   await admin.call(rpc.RoleAdd, { name: 'editor' })
   for (const folder of ['config', 'flags']) {

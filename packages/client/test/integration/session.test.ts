@@ -75,16 +75,6 @@ test('sends all calls of one tick in one message', async () => {
   expect(seen.calls).toEqual(['version'])
 })
 
-// ../adaptive.test.ts checks how many calls open it, and how long it stays idle.
-test('opens a session for a burst of calls, and closes it when idle', async () => {
-  const { q, seen } = client(url)
-  for (let i = 0; i < 5; i++) await q.get('few')
-  expect(seen.sockets.length).toBe(0)
-  while (seen.messages === 0) await Promise.all(Array.from({ length: 20 }, () => q.get('many')))
-  await expect.poll(() => seen.sockets.at(-1)?.readyState).toBe(WebSocket.CLOSED)
-  expect(await q.get('few')).toBeNull()
-})
-
 test('does not open a session to etcd', async () => {
   const { q, seen } = client(etcd.url, { session: true })
   for (let i = 0; i < 50; i++) await q.put('a', String(i))

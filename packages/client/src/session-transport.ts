@@ -1,6 +1,6 @@
 /**
- * The transport for a single URL. It sends calls as HTTP requests while the call rate is low, and
- * switches to a session when the rate is high.
+ * The transport for a single URL with `session: true`. It keeps a session open from the first call
+ * until `close`, and falls back to HTTP while it has none.
  */
 import { isWorker } from './caller.ts'
 import type { HTTPTransport } from './http.ts'
@@ -11,44 +11,26 @@ import { sleep } from './time.ts'
 import type { CallContext, Listener, Stream, Transport } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
-/** Open a session when the call rate reaches this many calls per second. */
-const SESSION_CALLS_PER_SECOND = 20
-/** An idle session is closed after this many milliseconds, because it keeps the process alive. */
-const IDLE_MS = 1000
 /** The delay before retrying a session that failed to open, in milliseconds. Doubles each time. */
 const FIRST_RETRY_MS = 500
 const MAX_RETRY_MS = 60_000
 /** How long calls wait for a session to open before falling back to HTTP, in milliseconds. */
 const OPEN_WAIT_MS = 1000
 
-export class AdaptiveTransport implements Transport {
+export class SessionTransport implements Transport {
   readonly #http: HTTPTransport
   readonly #platform: Platform
   readonly #heartbeat: number
-  /**
-   * If true, the session stays open from the first call until `close`. If undefined, a session is
-   * opened on demand.
-   */
-  readonly #alwaysOn: boolean | undefined
   #session: Session | undefined
   #opening: Promise<void> | undefined
   #isClosed = false
   #failures = 0
   #retryAt = 0
-  /** The number of calls in the one-second window that started at `#windowStart`. */
-  #calls = 0
-  #windowStart = 0
 
-  constructor(
-    http: HTTPTransport,
-    platform: Platform,
-    heartbeat: number,
-    alwaysOn: boolean | undefined,
-  ) {
+  constructor(http: HTTPTransport, platform: Platform, heartbeat: number) {
     this.#http = http
     this.#platform = platform
     this.#heartbeat = heartbeat
-    this.#alwaysOn = alwaysOn
   }
 
   async call<Request, Response>(
@@ -58,8 +40,7 @@ export class AdaptiveTransport implements Transport {
   ): Promise<Response> {
     // Opening a session may require a token, so logins use HTTP.
     if ((rpc as unknown) === Authenticate) return this.#http.call(rpc, request, context)
-    const opening = this.#ensureSession(context.token)
-    if (this.#alwaysOn) await opening
+    await this.#ensureSession(context.token)
     const transport = this.#session?.isReady ? this.#session : this.#http
     return transport.call(rpc, request, context)
   }
@@ -88,14 +69,7 @@ export class AdaptiveTransport implements Transport {
   #ensureSession(token: string | undefined): Promise<void> | undefined {
     // The client is shared between requests or Durable Objects, and a session can serve only one.
     if (this.#session?.isForeign) return undefined
-    const now = Date.now()
-    if (now - this.#windowStart > 1000) {
-      this.#windowStart = now
-      this.#calls = 0
-    }
-    const isMissing = !this.#isClosed && !this.#session?.isReady && now >= this.#retryAt
-    if (!isMissing || (!this.#alwaysOn && ++this.#calls < SESSION_CALLS_PER_SECOND))
-      return undefined
+    if (this.#isClosed || this.#session?.isReady || Date.now() < this.#retryAt) return undefined
     // In a Worker, the wait would never end if the request that started it ended first.
     if (this.#opening !== undefined) return isWorker ? undefined : this.#opening
     const settled = new AbortController()
@@ -113,11 +87,10 @@ export class AdaptiveTransport implements Transport {
     try {
       if (!(await this.#http.supportsRequestIds(AbortSignal.timeout(this.#heartbeat)))) return
       const { Session } = await import('./lazy.ts')
-      const idleMs = this.#alwaysOn ? Number.POSITIVE_INFINITY : IDLE_MS
       const url = this.#http.socketURL('session')
       const { WebSocket = globalThis.WebSocket } = this.#platform
       const socket = new WebSocket(url, token === undefined ? [] : ['Bearer', token])
-      const session = new Session(socket, token, this.#heartbeat, idleMs)
+      const session = new Session(socket, token, this.#heartbeat)
       if (!(await session.opened)) return
       if (this.#isClosed) return session.close()
       this.#session = session

@@ -32,28 +32,12 @@ function client(options: { readonly session?: true } = {}) {
   return { read, server, sockets }
 }
 
-test('the twentieth call within a second opens a session', async () => {
+test('a client uses HTTP by default, at any call rate', async () => {
   const { read, server, sockets } = client()
-  await read(19)
-  await advanceTo(1001)
-  await read(19)
-  await advanceTo(2001)
+  await read(100)
+  await read(100)
   expect(sockets).toEqual([])
-  await read(1)
-  await read(200)
-  expect(sockets).toHaveLength(1)
-  expect(server).toMatchObject({ http: 39, session: 200 })
-})
-
-test('an automatic session closes one second after its last call', async () => {
-  const { read, server, sockets } = client()
-  await read(20)
-  await advanceTo(999)
-  await read(1)
-  await advanceTo(5000)
-  await read(1)
-  expect(sockets).toMatchObject([{ openedAt: 0, closedAt: 1999 }])
-  expect(server).toMatchObject({ http: 21, session: 1 })
+  expect(server).toMatchObject({ http: 200, session: 0 })
 })
 
 test('with session: true, the session stays open until a pong is a third of the heartbeat late', async () => {
