@@ -25,11 +25,9 @@ const PAGES = [
   ['changes', '/ui#/changes/', 'Raise the limit'],
   ['key', '/ui#/key/config/rate-limits', 'burst'],
   ['leases', '/ui#/leases', 'Granted TTL'],
-  ['latency', '/ui#/latency', 'Latency from this browser'],
   ['cluster', '/ui#/cluster', 'Leader changes'],
   ['access', '/ui#/access', 'deploy-bot'],
   ['operations', '/ui#/operations', 'auth enable'],
-  ['reference', '/docs', 'Get keys'],
 ] as const
 const IN_DOCS: readonly string[] = ['overview', 'keys', 'changes']
 
@@ -46,13 +44,13 @@ const WRITES = [
 ] as const
 
 async function clientOf(url: string, name: string): Promise<Client> {
-  const anonymous = connect({ url, session: false })
+  const anonymous = connect({ url })
   const { token } = await anonymous.call(rpc.Authenticate, { name, password: PASSWORD })
-  return connect({ url, session: false, token })
+  return connect({ url, token })
 }
 
 async function seed(url: string): Promise<void> {
-  const admin = connect({ url, session: false })
+  const admin = connect({ url })
   const bytes = (text: string) => new TextEncoder().encode(text)
   await admin.call(rpc.RoleAdd, { name: 'editor' })
   for (const folder of ['config', 'flags']) {
@@ -106,11 +104,6 @@ try {
   for (const [name, path, text] of PAGES) {
     await page.goto(url + path)
     await page.getByText(text).filter({ visible: true }).first().waitFor()
-    if (name === 'reference') await page.getByRole('link', { name: text }).click()
-    if (name === 'latency' && process.argv[2] !== undefined) {
-      await page.getByRole('button', { name: 'Measure' }).click()
-      await page.getByText('Median, with').waitFor({ timeout: 120_000 })
-    }
     await capture(page, name)
   }
 } finally {

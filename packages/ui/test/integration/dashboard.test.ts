@@ -48,19 +48,6 @@ test('allows only its own scripts and styles, and cannot be framed', async () =>
   expect(foreign.status).toBe(403)
 })
 
-test('serves interactive documentation of the HTTP API', async () => {
-  const { url } = await sharedCluster()
-  await connect({ url, session: false }).put('flags/dark', 'on')
-  const page = await openPage(`${url}/docs`)
-  await page.getByRole('searchbox').fill('get keys')
-  await page.getByRole('link', { name: 'Get keys' }).click()
-  await button(page, 'Send').click()
-  await page.getByRole('heading', { name: 'Response 200' }).waitFor()
-  // The example request reads the prefix flags/, and the page decodes base64 values as text.
-  await page.getByText('kvs[0].value on').waitFor()
-  await checkLooks(page, 'docs')
-})
-
 test('shows the members, transfers leadership, compacts and saves a snapshot', async () => {
   const page = await open('/ui#/cluster')
   const leader = page.getByRole('row', { name: /leader/ }).filter({ hasNotText: 'Make leader' })
@@ -225,19 +212,6 @@ test('adds, promotes and removes a member, and explains the effect of each step'
   await page.getByRole('row', { name: /^m4/ }).waitFor({ state: 'detached' })
 })
 
-test('measures the latency to each member and deletes its test keys', async () => {
-  const page = await open('/ui#/latency')
-  await button(page, 'Measure').click()
-  await page.getByText('Median, with minimum and maximum').waitFor()
-  for (const target of ['nearest', 'm1', 'm2', 'm3']) {
-    const row = page.getByRole('row', {
-      name: new RegExp(`^${target}( [\\d.]+ ms [\\d.]+–[\\d.]+){4}$`),
-    })
-    expect(await row.count(), target).toBe(1)
-  }
-  expect(await q.getAll({ prefix: 'latency/' })).toHaveLength(0)
-})
-
 test('shows a lock’s holder and the leases of its waiters', async () => {
   const lock = await q.lock('nightly')
   const waiting = q.lock('nightly')
@@ -316,7 +290,6 @@ const PAGES: Record<
       expect(await button(page, 'Disable authentication').count()).toBe(0)
     },
   ],
-  latency: ['latency', ({ page }) => button(page, 'Measure').waitFor()],
   operations: [
     'operations',
     async ({ page, user, isRoot }) => {
