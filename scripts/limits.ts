@@ -26,12 +26,6 @@ const SECTIONS: readonly (readonly string[])[] = [
   ['auth'],
 ]
 
-/** Returns the source of all files that src/limits.ts exports. */
-export function limitsSource(): string {
-  const files = readFileSync('src/limits.ts', 'utf8').matchAll(/^export \* from '(.+)'$/gm)
-  return [...files].map(([, file]) => readFileSync(`src/${file}`, 'utf8')).join('\n')
-}
-
 const COMMENT = /^([A-Z].+?\.)(?: If exceeded: (.+?\.))?(?: Test: (.+))?$/
 
 /** Parses limits in source order. Throws if a doc comment is missing or malformed. */
@@ -68,9 +62,7 @@ const UNITS: Readonly<Record<string, readonly (readonly [size: number, unit: str
     [1, 'ms'],
   ],
   TTL: [[1, 's']],
-  TICKS: [[1, 'ticks']],
   CHARS: [[1, 'characters']],
-  SECOND: [[1, 'per second']],
 }
 
 function formatValue(name: string): string {
@@ -80,7 +72,7 @@ function formatValue(name: string): string {
   const [size, unit] = units.find(
     ([size]) => value >= size && value % (size >= 2 ** 20 ? size / 2 : size) === 0,
   ) ?? [1, '']
-  return `${(value / size).toLocaleString('en-US')} ${unit}`.trim().replace(/^1 ticks$/, '1 tick')
+  return `${(value / size).toLocaleString('en-US')} ${unit}`.trim()
 }
 
 /** Wraps the names of constants and flags in backticks. */
@@ -106,19 +98,13 @@ function renderTable(limits: readonly Limit[]): string {
   return [line(head), line(widths.map((width) => '-'.repeat(width))), ...rows.map(line)].join('\n')
 }
 
-/**
- * Regenerates the tables in `page`. There is one table per section, followed by a table of internal
- * limits.
- */
+/** Regenerates the tables in `page`, one per section. */
 export function renderPage(page: string): string {
-  const groups = [
-    ...SECTIONS.map((files) =>
-      files
-        .flatMap((file) => parseLimits(readFileSync(`src/limits/${file}.ts`, 'utf8')))
-        .filter(({ test }) => test !== ''),
-    ),
-    parseLimits(limitsSource()).filter(({ test }) => test === ''),
-  ]
+  const groups = SECTIONS.map((files) =>
+    files
+      .flatMap((file) => parseLimits(readFileSync(`src/limits/${file}.ts`, 'utf8')))
+      .filter(({ test }) => test !== ''),
+  )
   return page.replace(/^\| Name +\| Value +\|.*\n(?:\|.*\n)*/gm, () => {
     const limits = groups.shift()
     if (limits === undefined)

@@ -35,12 +35,14 @@ export const MIN_REVISION_WAIT_MS = 5000
 /**
  * The maximum number of committed but unapplied entries on a member (etcd's
  * maxGapBetweenApplyAndCommitIndex). If exceeded: writes fail with `etcdserver: too many requests`.
+ * Test: `test/limits/limits.test.ts`
  */
 export const MAX_APPLY_LAG = 5000
 
 /**
  * The maximum number of lease requests on one member that are waiting for the leader. Each is
- * charged to its caller's share of memory. If exceeded: `tooManyRequests`.
+ * charged to its caller's share of memory. If exceeded: `tooManyRequests`. Test:
+ * `test/member/lease/overload.test.ts`
  */
 export const MAX_WAITING_CALLS = 20_000
 

@@ -44,6 +44,7 @@ export const MAX_ALARMS = 1000
 
 /**
  * The maximum number of pending membership changes on one member. If exceeded: `tooManyRequests`.
+ * Test: `test/member/membership/membership.test.ts`
  */
 export const MAX_MEMBER_CHANGES = 100
 

@@ -73,13 +73,13 @@ export const RESTORE_CHUNK_BYTES = 512 * KiB
  * The maximum key or auth revision of a restored cluster. It is half of the available range, which
  * leaves room for new writes: a revision has 40 bits in version numbers
  * (mvcc/compaction/superseded.ts) and 47 bits in row IDs. If exceeded: HTTP 400, before anything is
- * restored.
+ * restored. Test: `test/backup/restore.test.ts`
  */
 export const MAX_RESTORED_REVISION = 2 ** 39
 
 /**
  * The maximum size of a page in a snapshot file, including its overflow pages. etcd's pages hold up
- * to four of its largest values. If exceeded: HTTP 400.
+ * to four of its largest values. If exceeded: HTTP 400. Test: `test/backup/restore.test.ts`
  */
 export const RESTORE_PAGE_BYTES = 16 * MiB
 
@@ -98,6 +98,7 @@ export const BACKUP_MEMORY_BYTES = 8 * MiB
 
 /**
  * The maximum number of bbolt buckets in a snapshot file. etcd uses eleven. If exceeded: HTTP 400.
+ * Test: `test/backup/restore.test.ts`
  */
 export const RESTORE_BUCKETS = 1000
 

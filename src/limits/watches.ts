@@ -116,7 +116,7 @@ export const WATCH_FRAGMENT_BYTES = 2 * MiB
 /**
  * The maximum size of one revision's events for a watch without `fragment`, regardless of the
  * memory budget. A WebSocket message is limited to 32 MiB. If exceeded: the stream ends with
- * `responseTooLarge`.
+ * `responseTooLarge`. Test: `test/member/watch/memory.test.ts`
  */
 export const MAX_WATCH_MESSAGE_BYTES = 24 * MiB
 
@@ -189,13 +189,15 @@ export const MAX_STREAM_TIMEOUT_MS = 2 ** 31 - 1
 
 /**
  * The maximum number of client WebSockets per member, including half-closed ones. The platform
- * allows 32,768. If exceeded: new sockets are rejected with code 14.
+ * allows 32,768. If exceeded: new sockets are rejected with code 14. Test:
+ * `test/worker/transport/client-sockets.test.ts`
  */
 export const MAX_CLIENT_SOCKETS = 20_000
 
 /**
  * The maximum number of WebSockets per member from one network without a token or certificate. If
- * exceeded: new sockets from that network are rejected.
+ * exceeded: new sockets from that network are rejected. Test:
+ * `test/worker/transport/client-sockets.test.ts`
  */
 export const MAX_NETWORK_SOCKETS = 5000
 

@@ -2,9 +2,9 @@
  * Checks that docs/reference/limits.md matches the code, and that client-visible limits are exact:
  * a request at the limit succeeds, and a request one over it fails.
  */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, globSync, readFileSync } from 'node:fs'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { limitsSource, parseLimits, renderPage } from '../../scripts/limits.ts'
+import { parseLimits, renderPage } from '../../scripts/limits.ts'
 import * as convert from '../../src/etcd/convert.ts'
 import * as limits from '../../src/limits.ts'
 import { rangeRequest } from '../../src/mvcc/index.ts'
@@ -19,17 +19,16 @@ const KiB = 1024
 const MiB = 1024 * KiB
 const limitValues: Record<string, number> = { ...limits }
 const doc = readFileSync('docs/reference/limits.md', 'utf8')
-const source = limitsSource()
-const parsedLimits = parseLimits(source)
+const testedLimits = globSync('src/limits/*.ts', { exclude: ['**/units.ts'] })
+  .sort()
+  .flatMap((file) => parseLimits(readFileSync(file, 'utf8')))
+  .filter(({ test }) => test !== '')
 
 describe('docs/reference/limits.md', () => {
-  it('lists every limit with its doc comment and value', () => {
-    const names = [...source.matchAll(/^export const (\w+)/gm)].map((m) => m[1])
-    expect(parsedLimits.map(({ name }) => name)).toEqual(names)
-    expect(new Set(names).size).toBe(names.length)
+  it('lists every limit that names a test, with its doc comment and value', () => {
     expect(doc, 'run node scripts/limits.ts to regenerate it').toBe(renderPage(doc))
-    for (const name of names)
-      expect(doc.split('\n').filter((line) => line.startsWith(`| \`${name}\` `))).toHaveLength(1)
+    const listed = [...doc.matchAll(/^\| `(\w+)` /gm)].map(([, name]) => name)
+    expect(listed.sort()).toEqual(testedLimits.map(({ name }) => name).sort())
   })
 
   it('rejects a limit without a proper doc comment', () => {
@@ -39,15 +38,14 @@ describe('docs/reference/limits.md', () => {
     expect(() => parseLimits('/** of a request */\nexport const A = 1')).toThrow('A needs')
   })
 
-  it.each(
-    parsedLimits
-      .filter(({ test }) => test !== '')
-      .map(({ name, test }) => [name, test.replaceAll('`', '')] as const),
-  )('%s appears in the test that it references: %s', (name, cell) => {
-    const [file = '', title = name] = cell.split(': ')
-    expect(existsSync(file)).toBe(true)
-    expect(readFileSync(file, 'utf8')).toContain(title)
-  })
+  it.each(testedLimits.map(({ name, test }) => [name, test.replaceAll('`', '')] as const))(
+    '%s appears in the test that it references: %s',
+    (name, cell) => {
+      const [file = '', title = name] = cell.split(': ')
+      expect(existsSync(file)).toBe(true)
+      expect(readFileSync(file, 'utf8')).toContain(title)
+    },
+  )
 })
 
 /** Returns a base64-encoded value of `length` bytes. */
