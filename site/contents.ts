@@ -22,7 +22,6 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
       'docs/guides/local-development.md',
       'docs/guides/dashboard.md',
       'docs/guides/deploying.md',
-      'docs/guides/verifying.md',
       'docs/guides/production.md',
       'docs/guides/self-hosting.md',
       'docs/guides/kubernetes.md',
