@@ -31,7 +31,6 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
       'docs/guides/upgrading.md',
       'docs/guides/troubleshooting.md',
       'docs/guides/etcd-clients.md',
-      'docs/guides/migrating-from-etcd.md',
       'examples/README.md',
     ],
   },

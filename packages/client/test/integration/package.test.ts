@@ -187,13 +187,14 @@ test('the API reference is up to date and has an example for every function', ()
 })
 
 test('all TypeScript in the documentation compiles', () => {
-  // Skip two pages: the API examples are taken from their sources, and @quorate/grpc is not
-  // installed.
+  // The API reference's examples are taken from their sources, and @quorate/grpc is not installed.
   const pages = globSync(['README.md', 'docs/**/*.md'], { cwd: root }).filter(
-    (page) => !/(?:client-api|etcd-clients)\.md$/.test(page),
+    (page) => !page.endsWith('client-api.md'),
   )
   const docs = pages.map((page) => readFileSync(join(root, page), 'utf8')).join('\n')
-  const docExamples = [...docs.matchAll(/^```ts\n(.*?)^```/gms)].map(([, code]) => code ?? '')
+  const docExamples = [...docs.matchAll(/^```ts\n(.*?)^```/gms)]
+    .map(([, code]) => code ?? '')
+    .filter((code) => !code.includes('@quorate/grpc'))
   expect(docExamples.length).toBeGreaterThan(10)
   const apiExamples = examples(join(project, 'node_modules/@quorate/client/dist'))
   ;[...docExamples, ...apiExamples].forEach((code, i) => {
