@@ -57,7 +57,6 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
       'docs/internals/raft.md',
       'docs/internals/storage.md',
       'docs/internals/reads-and-writes.md',
-      'docs/internals/large-requests.md',
       'docs/internals/watches.md',
       'docs/internals/leases.md',
       'docs/internals/sleep.md',
