@@ -68,8 +68,10 @@ function exampleOf({ path, requestBody, responses }: Operation & { path: string 
   const response = responses[200].content['application/json'].example
   if (response === undefined) return []
   const call = `curl http://127.0.0.1:2379${path} -d '${JSON.stringify(request)}'`
-  const text = JSON.stringify(response, null, 2)
-  return [`${FENCE}sh`, call, `${FENCE}\n`, `${FENCE}json`, text, `${FENCE}\n`]
+  // The top of the page describes the header once for all responses.
+  const text = JSON.stringify(response, (key, value) => (key === 'header' ? undefined : value), 2)
+  const command = [`${FENCE}sh`, call, `${FENCE}\n`]
+  return text === '{}' ? command : [...command, `${FENCE}json`, text, `${FENCE}\n`]
 }
 
 function requestOf({ content }: Body): string {
