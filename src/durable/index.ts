@@ -10,18 +10,16 @@ import { parseClientURLs } from '../cluster/address.ts'
 import { parseMachine } from '../cluster/machine.ts'
 import { EDGE_ORIGIN } from '../cluster/names.ts'
 import { Errors } from '../errors.ts'
-import { DEFAULT_QUOTA_BYTES, MAX_QUOTA_BYTES, WATCH_PROGRESS_MS } from '../limits.ts'
+import { MAX_QUOTA_BYTES } from '../limits.ts'
 import {
   Member,
   type MemberConfig,
-  parseDuration,
   parseLeaderPreference,
-  parseProgressInterval,
-  parseQuota,
   parseRetention,
-  parseWriteRate,
   type Retention,
   RetentionError,
+  SETTINGS,
+  type SettingName,
   type WatchOptions,
 } from '../member/index.ts'
 import type { Host, Ports } from '../ports.ts'
@@ -42,24 +40,16 @@ import {
 import { ClientSockets } from './sockets.ts'
 import { acceptStream, durableTransport, PEER_ORIGIN } from './transport.ts'
 
-export interface MemberEnv extends MemoryEnv {
+export interface MemberEnv extends MemoryEnv, Readonly<Partial<Record<SettingName, string>>> {
   readonly MEMBERS: DurableObjectNamespace
   /** etcd's --auto-compaction-mode and --auto-compaction-retention. */
   readonly QUORATE_AUTO_COMPACTION_MODE?: string
   readonly QUORATE_AUTO_COMPACTION_RETENTION?: string
-  /** etcd's --quota-backend-bytes. */
-  readonly QUORATE_QUOTA_BACKEND_BYTES?: string
-  /** The limit on writes per second for each cluster. Empty or "0" disables it. */
-  readonly QUORATE_MAX_WRITES_PER_SECOND?: string
   /**
    * The preferred leaders: member names or regions, in order of preference. `off` disables leader
    * placement. If empty, leadership moves to the member that receives the most writes.
    */
   readonly QUORATE_LEADERS?: string
-  /** etcd's --corrupt-check-time. */
-  readonly QUORATE_CORRUPT_CHECK_TIME?: string
-  /** etcd's --watch-progress-notify-interval. */
-  readonly QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL?: string
   /** The URL that a member fetches to discover its data center. Empty disables the lookup. */
   readonly QUORATE_TRACE_URL?: string
   /** The client URL of each member, as `name=url,name=url`. */
@@ -87,20 +77,15 @@ function parseSettings(env: MemberEnv, maxQuota: number, host: Host): Partial<Me
     if (!(e instanceof RetentionError)) throw e
     retention = invalid('QUORATE_AUTO_COMPACTION_RETENTION', null, e.message)
   }
-  const quota =
-    parseQuota(env.QUORATE_QUOTA_BACKEND_BYTES) ??
-    invalid('QUORATE_QUOTA_BACKEND_BYTES', DEFAULT_QUOTA_BYTES)
+  const read = (name: SettingName): number =>
+    SETTINGS[name].parse(env[name]) ?? invalid(name, SETTINGS[name].parse('') ?? 0)
+  const quota = read('QUORATE_QUOTA_BACKEND_BYTES')
   return {
     retention,
     quotaBytes: quota <= maxQuota ? quota : invalid('QUORATE_QUOTA_BACKEND_BYTES', maxQuota),
-    maxWritesPerSecond:
-      parseWriteRate(env.QUORATE_MAX_WRITES_PER_SECOND) ??
-      invalid('QUORATE_MAX_WRITES_PER_SECOND', 0),
-    corruptCheckMs:
-      parseDuration(env.QUORATE_CORRUPT_CHECK_TIME) ?? invalid('QUORATE_CORRUPT_CHECK_TIME', 0),
-    watchProgressMs:
-      parseProgressInterval(env.QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL) ??
-      invalid('QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL', WATCH_PROGRESS_MS),
+    maxWritesPerSecond: read('QUORATE_MAX_WRITES_PER_SECOND'),
+    corruptCheckMs: read('QUORATE_CORRUPT_CHECK_TIME'),
+    watchProgressMs: read('QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL'),
   }
 }
 

@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from 'vitest'
-import { parseWriteRate } from '../../../src/member/index.ts'
+import { parseWriteRate } from '../../../src/member/proposal/write-rate-limit.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { fixedId, grant, put, putOp, txn } from '../../harness/requests.ts'

@@ -10,13 +10,9 @@ import {
   MIN_MEMORY_BUDGET_BYTES,
   SELF_HOSTED_MEMORY_BUDGET_BYTES,
 } from '../../../../src/limits.ts'
-import {
-  parseDuration,
-  parseRetention,
-  RetentionError,
-} from '../../../../src/member/background/retention.ts'
+import { parseRetention, RetentionError } from '../../../../src/member/background/retention.ts'
 import { parseLeaderPreference } from '../../../../src/member/leadership/placement.ts'
-import { parseQuota } from '../../../../src/member/proposal/quota.ts'
+import { flagOf, SETTINGS } from '../../../../src/member/settings.ts'
 import type { TlsFlags } from '../runtime/tls.ts'
 
 export interface Options {
@@ -31,23 +27,8 @@ export interface Options {
   readonly regions: readonly string[] | undefined
   /** The regions of the default cluster's read replicas. */
   readonly replicas: readonly string[] | undefined
-  /** etcd's --auto-compaction-mode and --auto-compaction-retention, passed on to the members. */
-  readonly compaction: { readonly mode: string; readonly retention: string }
-  /** etcd's --quota-backend-bytes. */
-  readonly quotaBytes: number
-  /** The limit on writes per second for each cluster, or 0 for none. */
-  readonly maxWritesPerSecond: number
-  /** The memory budget of each workerd process. */
-  readonly memoryBytes: number
-  /** etcd's --corrupt-check-time, passed on to the members. */
-  readonly corruptCheckTime: string
-  /** etcd's --watch-progress-notify-interval, passed on to the members. */
-  readonly watchProgressInterval: string
-  /**
-   * The preferred leaders (see src/member/leadership/placement.ts). If empty, leadership moves to
-   * the member that receives the most writes.
-   */
-  readonly leaders: string
+  /** The Worker's variables that options set, such as QUORATE_LEADERS. */
+  readonly vars: Readonly<Record<string, string>>
   /**
    * If true, the gRPC proxy serves gRPC and JSON on each port. Otherwise workerd serves JSON only.
    */
@@ -184,8 +165,8 @@ export function parseOptions(
 ): Options | 'help' {
   const flags = readFlags(argv)
   if (flags.help) return 'help'
-  const pick = (name: keyof typeof flags, variable: string): OptionValue | undefined => {
-    const flag = flags[name]
+  const pick = (name: string, variable: string): OptionValue | undefined => {
+    const flag = flags[name as keyof typeof flags]
     if (typeof flag === 'string') return { text: flag, from: `--${name}` }
     const text = env[variable]
     return text === undefined || text === '' ? undefined : { text, from: variable }
@@ -201,26 +182,26 @@ export function parseOptions(
   const defaultEntry = rtt === undefined ? WORKER : LATENCY_WORKER
   const mode = pick('auto-compaction-mode', 'QUORATE_AUTO_COMPACTION_MODE')
   const retention = pick('auto-compaction-retention', 'QUORATE_AUTO_COMPACTION_RETENTION')
-  const quota = pick('quota-backend-bytes', 'QUORATE_QUOTA_BACKEND_BYTES')
-  const quotaBytes = parseQuota(quota?.text)
-  if (quotaBytes === null)
-    throw new OptionError(`${quota?.from}: ${JSON.stringify(quota?.text)} is not a whole number`)
-  const writeRate = pick('max-writes-per-second', 'QUORATE_MAX_WRITES_PER_SECOND')
+  checkCompaction(mode, retention)
   const memory = pick('memory-budget-bytes', 'QUORATE_MEMORY_BUDGET_BYTES')
   const strict = flags.strict ?? false
   const defaultMemory = strict ? MEMORY_BUDGET_BYTES : SELF_HOSTED_MEMORY_BUDGET_BYTES
-  return {
-    memoryBytes: memory
-      ? integer(memory, MIN_MEMORY_BUDGET_BYTES, Number.MAX_SAFE_INTEGER)
-      : defaultMemory,
-    compaction: compaction(mode, retention),
-    quotaBytes,
-    maxWritesPerSecond: writeRate ? integer(writeRate, 0, 999_999_999) : 0,
-    corruptCheckTime: duration(pick('corrupt-check-time', 'QUORATE_CORRUPT_CHECK_TIME')),
-    watchProgressInterval: duration(
-      pick('watch-progress-notify-interval', 'QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL'),
+  const vars: Record<string, string> = {
+    QUORATE_MEMORY_BUDGET_BYTES: String(
+      memory ? integer(memory, MIN_MEMORY_BUDGET_BYTES, Number.MAX_SAFE_INTEGER) : defaultMemory,
     ),
-    leaders: leaderList(pick('leaders', 'QUORATE_LEADERS')),
+    QUORATE_AUTO_COMPACTION_MODE: mode?.text ?? '',
+    QUORATE_AUTO_COMPACTION_RETENTION: retention?.text ?? '',
+    QUORATE_LEADERS: leaderList(pick('leaders', 'QUORATE_LEADERS')),
+  }
+  for (const [variable, { parse, expected }] of Object.entries(SETTINGS)) {
+    const { text = '', from } = pick(flagOf(variable), variable) ?? {}
+    if (parse(text) === null)
+      throw new OptionError(`${from}: ${JSON.stringify(text)} is not ${expected}`)
+    vars[variable] = text.trim()
+  }
+  return {
+    vars,
     port: port ? integer(port, 0, HIGHEST_PORT) : DEFAULT_PORT,
     dataDir: resolve(dataDir?.text ?? '.quorate'),
     members: count,
@@ -249,6 +230,7 @@ function readFlags(argv: readonly string[]) {
     return parseArgs({
       args: [...argv],
       options: {
+        ...Object.fromEntries(Object.keys(SETTINGS).map((name) => [flagOf(name), string])),
         port: string,
         'data-dir': string,
         members: string,
@@ -256,12 +238,8 @@ function readFlags(argv: readonly string[]) {
         replicas: string,
         'auto-compaction-mode': string,
         'auto-compaction-retention': string,
-        'quota-backend-bytes': string,
         'memory-budget-bytes': string,
         leaders: string,
-        'corrupt-check-time': string,
-        'watch-progress-notify-interval': string,
-        'max-writes-per-second': string,
         'cert-file': string,
         'key-file': string,
         'trusted-ca-file': string,
@@ -312,19 +290,14 @@ function tlsFlags(flags: ReturnType<typeof readFlags>): TlsFlags | undefined {
   return { pair, years, trustedCa, clientCertAuth, crl }
 }
 
-function compaction(
-  mode: OptionValue | undefined,
-  retention: OptionValue | undefined,
-): Options['compaction'] {
-  const texts = { mode: mode?.text || 'periodic', retention: retention?.text || '0' }
+function checkCompaction(mode: OptionValue | undefined, retention: OptionValue | undefined): void {
   try {
-    parseRetention(texts.mode, texts.retention)
+    parseRetention(mode?.text, retention?.text)
   } catch (error) {
     if (!(error instanceof RetentionError)) throw error
     const from = [mode?.from, retention?.from].filter((f) => f !== undefined).join(', ')
     throw new OptionError(`${from}: ${error.message}`)
   }
-  return texts
 }
 
 function integer({ text, from }: OptionValue, min: number, max: number): number {
@@ -335,14 +308,6 @@ function integer({ text, from }: OptionValue, min: number, max: number): number 
     )
   }
   return value
-}
-
-function duration(option: OptionValue | undefined): string {
-  if (parseDuration(option?.text) === null)
-    throw new OptionError(
-      `${option?.from}: ${JSON.stringify(option?.text)} is not a duration such as "10m" or "1h30m"`,
-    )
-  return option?.text || '0'
 }
 
 function leaderList(option: OptionValue | undefined): string {

@@ -278,20 +278,13 @@ function prepare(
         QUORATE_MEMBERS: data.initialMembers.map((initialMember) => initialMember.name).join(','),
         QUORATE_REGIONS: data.initialMembers.map((initialMember) => initialMember.region).join(','),
         QUORATE_REPLICAS: data.replicas.join(),
-        QUORATE_AUTO_COMPACTION_MODE: options.compaction.mode,
-        QUORATE_AUTO_COMPACTION_RETENTION: options.compaction.retention,
+        ...options.vars,
         ...(distances === null ? {} : { QUORATE_RTT: JSON.stringify(distances) }),
         ...(data.separate ? { QUORATE_PROCESS: name } : {}),
         ...(options.strict ? { QUORATE_STRICT: 'true' } : {}),
-        QUORATE_QUOTA_BACKEND_BYTES: String(options.quotaBytes),
-        QUORATE_MAX_WRITES_PER_SECOND: String(options.maxWritesPerSecond),
-        QUORATE_MEMORY_BUDGET_BYTES: String(options.memoryBytes),
         QUORATE_SUBREQUEST_LIMIT: String(
           options.strict ? PRODUCTION_RULES.subrequests : LOCAL_SUBREQUEST_LIMIT,
         ),
-        QUORATE_CORRUPT_CHECK_TIME: options.corruptCheckTime,
-        QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL: options.watchProgressInterval,
-        QUORATE_LEADERS: options.leaders,
         // Disable the data center lookup. A local cluster has no data center and no outbound
         // network access.
         QUORATE_TRACE_URL: '',

@@ -17,7 +17,7 @@ import {
   parseRetention,
   RetentionError,
 } from '../../../../src/member/background/retention.ts'
-import { parseQuota } from '../../../../src/member/proposal/quota.ts'
+import { DURATION, flagOf, SETTINGS } from '../../../../src/member/settings.ts'
 import { GRPC_SECRET } from '../runtime/proxies.ts'
 import type { BootstrapRecord } from './data.ts'
 import { FlagError, type Flags } from './flags.ts'
@@ -62,9 +62,7 @@ export function buildSettings(
     steadyMs: flags['strict-reconfig-check'] ? HEALTH_INTERVAL_MS : 0,
     sleeps: flags.sleep,
   }
-  const quota = flags['quota-backend-bytes']
-  if (parseQuota(quota) === null)
-    throw new FlagError(`--quota-backend-bytes: ${JSON.stringify(quota)} is not a whole number`)
+  const numbers = numericVars(flags, env)
   checkCompaction(flags)
   const secrets = collectSecrets(flags, env)
   // As in etcd, remote clients need no credentials unless there is a root password. QUORATE_OPEN is
@@ -84,13 +82,10 @@ export function buildSettings(
       ),
       QUORATE_AUTO_COMPACTION_MODE: flags['auto-compaction-mode'],
       QUORATE_AUTO_COMPACTION_RETENTION: flags['auto-compaction-retention'],
-      QUORATE_QUOTA_BACKEND_BYTES: quota,
+      ...numbers,
       QUORATE_SUBREQUEST_LIMIT: String(LOCAL_SUBREQUEST_LIMIT),
       QUORATE_MEMORY_BUDGET_BYTES:
         env.QUORATE_MEMORY_BUDGET_BYTES || String(SELF_HOSTED_MEMORY_BUDGET_BYTES),
-      QUORATE_CORRUPT_CHECK_TIME: duration(flags, 'corrupt-check-time'),
-      QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL: duration(flags, 'watch-progress-notify-interval'),
-      QUORATE_MAX_WRITES_PER_SECOND: env.QUORATE_MAX_WRITES_PER_SECOND || '0',
       QUORATE_LEADERS: env.QUORATE_LEADERS || 'off',
       QUORATE_TRACE_URL: '', // This member is not in a Cloudflare data center.
       ...(isOpen && { QUORATE_OPEN: 'true' }),
@@ -130,11 +125,19 @@ function parseTickMs(flags: Flags): number {
   return Math.ceil(election / ELECTION_TICKS)
 }
 
-/** Returns the text of a flag after checking that it is a duration. */
-function duration(flags: Flags, name: 'corrupt-check-time' | 'watch-progress-notify-interval') {
-  if (parseDuration(flags[name]) === null)
-    throw new FlagError(`invalid value "${flags[name]}" for flag -${name}: parse error`, 2)
-  return flags[name]
+/** Returns each setting from its flag if etcd has one, and otherwise from its variable. */
+function numericVars(flags: Flags, env: NodeJS.ProcessEnv): Record<string, string> {
+  const vars: Record<string, string> = {}
+  for (const [variable, { parse, expected }] of Object.entries(SETTINGS)) {
+    const name = flagOf(variable)
+    const text = flags[name as keyof Flags]?.toString()
+    if (text !== undefined && parse(text) === null)
+      throw expected === DURATION
+        ? new FlagError(`invalid value "${text}" for flag -${name}: parse error`, 2)
+        : new FlagError(`--${name}: ${JSON.stringify(text)} is not ${expected}`)
+    vars[variable] = text ?? env[variable] ?? ''
+  }
+  return vars
 }
 
 function checkCompaction(flags: Flags): void {

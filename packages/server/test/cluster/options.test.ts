@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { expect, test } from 'vitest'
 import { MAX_INITIAL_MEMBERS } from '../../../../src/limits.ts'
+import { flagOf, SETTINGS } from '../../../../src/member/settings.ts'
 import { HELP, MAX_MEMBERS, OptionError, parseOptions } from '../../src/cluster/options.ts'
 
 const entry = resolve('src/worker/main.ts')
@@ -14,20 +15,24 @@ const defaults = {
   replicas: undefined,
   front: true,
   entry,
-  compaction: { mode: 'periodic', retention: '0' },
   verbose: false,
   service: undefined,
   rtt: undefined,
-  quotaBytes: 8 * 1024 ** 3,
-  leaders: '',
-  maxWritesPerSecond: 0,
-  corruptCheckTime: '0',
-  watchProgressInterval: '0',
-  memoryBytes: 256 * 2 ** 20,
+  vars: {
+    QUORATE_AUTO_COMPACTION_MODE: '',
+    QUORATE_AUTO_COMPACTION_RETENTION: '',
+    QUORATE_QUOTA_BACKEND_BYTES: '',
+    QUORATE_LEADERS: '',
+    QUORATE_MAX_WRITES_PER_SECOND: '',
+    QUORATE_CORRUPT_CHECK_TIME: '',
+    QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL: '',
+    QUORATE_MEMORY_BUDGET_BYTES: String(256 * 2 ** 20),
+  },
   separate: undefined,
   strict: false,
   restarts: true,
 }
+const withVars = (vars: object) => ({ ...defaults, vars: { ...defaults.vars, ...vars } })
 const tls = { pair: null, years: 1, trustedCa: undefined, clientCertAuth: false, crl: undefined }
 
 test.each([
@@ -49,33 +54,42 @@ test.each([
     'compaction',
     ['--auto-compaction-retention', '10m'],
     { QUORATE_AUTO_COMPACTION_RETENTION: '5' },
-    { ...defaults, compaction: { mode: 'periodic', retention: '10m' } },
+    withVars({ QUORATE_AUTO_COMPACTION_RETENTION: '10m' }),
   ],
   [
     'compaction variables',
     [],
     { QUORATE_AUTO_COMPACTION_MODE: 'revision', QUORATE_AUTO_COMPACTION_RETENTION: '5' },
-    { ...defaults, compaction: { mode: 'revision', retention: '5' } },
+    withVars({ QUORATE_AUTO_COMPACTION_MODE: 'revision', QUORATE_AUTO_COMPACTION_RETENTION: '5' }),
   ],
   [
     "strict mode, which implies --separate and production's memory budget",
     ['--strict'],
     {},
-    { ...defaults, strict: true, separate: true, memoryBytes: 80 * 2 ** 20 },
+    {
+      ...withVars({ QUORATE_MEMORY_BUDGET_BYTES: String(80 * 2 ** 20) }),
+      strict: true,
+      separate: true,
+    },
   ],
-  ['preferred leaders', ['--leaders', 'm2, weur'], {}, { ...defaults, leaders: 'm2,weur' }],
-  ['leader placement turned off', [], { QUORATE_LEADERS: 'off' }, { ...defaults, leaders: 'off' }],
+  ['preferred leaders', ['--leaders', 'm2, weur'], {}, withVars({ QUORATE_LEADERS: 'm2,weur' })],
+  [
+    'leader placement turned off',
+    [],
+    { QUORATE_LEADERS: 'off' },
+    withVars({ QUORATE_LEADERS: 'off' }),
+  ],
   [
     'the corruption check interval',
     ['--corrupt-check-time', '1h30m'],
     {},
-    { ...defaults, corruptCheckTime: '1h30m' },
+    withVars({ QUORATE_CORRUPT_CHECK_TIME: '1h30m' }),
   ],
   [
     'the watch progress interval',
     ['--watch-progress-notify-interval', '5s'],
     {},
-    { ...defaults, watchProgressInterval: '5s' },
+    withVars({ QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL: '5s' }),
   ],
   ['--rtt', ['--rtt', 'world:weur'], {}, { ...defaults, rtt: 'world:weur', entry: latencyEntry }],
   [
@@ -127,7 +141,8 @@ test.each([
   [['--regions', 'mars'], {}, '--regions: unknown region "mars". Valid regions: wnam, enam'],
   [['--regions', 'wnam', '--members', '3'], {}, '--regions: 1 regions for 3 members'],
   [['--leaders', 'm1,M 2'], {}, '--leaders: "M 2" is not a valid member or region name'],
-  [[], { QUORATE_MAX_WRITES_PER_SECOND: '1.5' }, '"1.5" is not a whole number'],
+  [[], { QUORATE_MAX_WRITES_PER_SECOND: '1.5' }, '"1.5" is not a whole number from 0 to 999999999'],
+  [['--quota-backend-bytes', '1G'], {}, '--quota-backend-bytes: "1G" is not a whole number'],
   [['--corrupt-check-time', '5'], {}, '--corrupt-check-time: "5" is not a duration'],
   [[], { QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL: '-5s' }, 'INTERVAL: "-5s" is not a duration'],
   [['--data-dir', ''], {}, '--data-dir must not be empty'],
@@ -165,4 +180,9 @@ test('code, help and docs agree on the maximum number of members and ports', () 
   expect(HELP).toContain(`Number of members, 1 to ${MAX_MEMBERS} `)
   expect(HELP).toContain(`N+2 to N+${MAX_MEMBERS + 1} `)
   expect(MAX_MEMBERS).toBe(MAX_INITIAL_MEMBERS)
+})
+
+test.each(Object.keys(SETTINGS))('the help and the deployment guide list %s', (variable) => {
+  expect(HELP).toMatch(new RegExp(`--${flagOf(variable)} [^[]+\\[${variable}]`))
+  expect(readFileSync('docs/guides/deploying.md', 'utf8')).toContain(`| \`${variable}\``)
 })

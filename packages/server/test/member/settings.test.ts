@@ -318,6 +318,19 @@ test('configures JWT signing from --auth-token, and rejects invalid options', ()
     expect(() => secretsFor(options), options).toThrow(message)
 })
 
+test('reads a setting from its variable only if etcd has no flag for it', () => {
+  const env = { QUORATE_MAX_WRITES_PER_SECOND: '7', QUORATE_QUOTA_BACKEND_BYTES: '1' }
+  const varsFor = (flag: string) =>
+    buildSettings(parseFlags([flag]), { key: null, initialMembers: [] }, [], env).vars
+  expect(varsFor('--quota-backend-bytes=9')).toMatchObject({
+    ...env,
+    QUORATE_QUOTA_BACKEND_BYTES: '9',
+  })
+  expect(() => varsFor('--quota-backend-bytes=1G')).toThrow(
+    '--quota-backend-bytes: "1G" is not a whole number',
+  )
+})
+
 test('passes the watch progress interval to the Worker, and rejects an invalid one', () => {
   const bootstrap = { key: 'a', initialMembers: parseInitialCluster('a=http://a:1') }
   const varsFor = (interval: string) =>
