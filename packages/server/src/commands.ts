@@ -1,7 +1,7 @@
 /** The server's commands. Each parses its arguments, runs, and reports errors. */
 import { TlsFileError } from '@quorate/grpc'
 import { ETCD_VERSION } from '../../../src/version.ts'
-import { HELP as CLUSTER_HELP, OptionError, parseOptions } from './cluster/options.ts'
+import { HELP, OptionError, type Options, type Project, parseOptions } from './cluster/options.ts'
 import { PortUnavailableError } from './cluster/ports.ts'
 import { DistancesError } from './cluster/rtt.ts'
 import { type Host, type LocalCluster, StartError, startCluster } from './cluster/start.ts'
@@ -23,19 +23,22 @@ const EXPECTED = [
   TlsFileError,
 ]
 
-/** `npm start` and `quorate dev`. */
-export async function clusterCommand(
-  args: readonly string[],
-  host?: Host,
-): Promise<LocalCluster | undefined> {
+/** Parses the arguments of `npm start` or `quorate dev`. Returns null if it printed the help. */
+export function clusterOptions(args: readonly string[], project?: Project): Options | null {
   try {
-    const options = parseOptions(args, process.env)
-    if (options !== 'help') return await startCluster(options, host)
-    process.stdout.write(CLUSTER_HELP)
-    return undefined
+    const options = parseOptions(args, process.env, project)
+    if (options !== 'help') return options
+    process.stdout.write(HELP)
+    return null
   } catch (error) {
-    exitWith('quorate', error)
+    if (error instanceof OptionError) exitWith('quorate', error)
+    throw error
   }
+}
+
+/** `npm start` and `quorate dev`. */
+export function clusterCommand(options: Options, host?: Host): Promise<LocalCluster | undefined> {
+  return startCluster(options, host).catch((error) => exitWith('quorate', error))
 }
 
 /** `quorate etcd`. */

@@ -1,7 +1,9 @@
 /** Runs the server from its sources, without the CLI: `main.ts cluster|member [flags]`. */
-import { clusterCommand, memberCommand } from './commands.ts'
+import { clusterCommand, clusterOptions, memberCommand } from './commands.ts'
 
 const [command, ...args] = process.argv.slice(2)
-if (command === 'cluster') await clusterCommand(args)
-else if (command === 'member') await memberCommand(args)
+if (command === 'cluster') {
+  const options = clusterOptions(args)
+  if (options !== null) await clusterCommand(options)
+} else if (command === 'member') await memberCommand(args)
 else throw new Error(`unknown command ${command}. Valid commands: cluster, member`)

@@ -1,11 +1,8 @@
 /** Runs a local cluster. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync } from 'node:fs'
 import { constants } from 'node:os'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { parseArgs } from 'node:util'
 import type { Command } from 'commander'
 import { CommandError } from '../errors.ts'
 import { readItems } from '../files/index.ts'
@@ -48,7 +45,10 @@ export function register(program: Command): void {
 }
 
 async function runDev(args: readonly string[], app: readonly string[]): Promise<void> {
-  const { seed: file } = readFlags(args)
+  const server = await loadServer()
+  const options = server.clusterOptions(args, { defaultDataDir, boundService })
+  if (options === null) return
+  const { seed: file } = options
   if (file === '-') throw usageError('--seed requires a file, and cannot read stdin')
   // Report a bad file before anything is started.
   if (typeof file === 'string') await readItems(file, undefined)
@@ -65,8 +65,7 @@ async function runDev(args: readonly string[], app: readonly string[]): Promise<
     running = exited.catch(() => {})
     return exited
   }
-  const server = await loadServer()
-  const cluster = await server.clusterCommand(startArgs(args, process.env), {
+  const cluster = await server.clusterCommand(options, {
     readsStdin: app.length === 0,
     beforeStop: async () => {
       stopping.abort()
@@ -128,29 +127,4 @@ function runChild(
         resolve(code ?? 128 + (signal === null ? 0 : constants.signals[signal])),
       )
   })
-}
-
-function readFlags(args: readonly string[]) {
-  const string = { type: 'string' } as const
-  const options = { 'data-dir': string, seed: string, service: string }
-  return parseArgs({ args: [...args], options, strict: false }).values
-}
-
-/**
- * Returns the server's arguments, with the defaults of the project in the working directory. A new
- * cluster gets one process per member so that members can be killed individually, unless
- * `--together` is given. An existing cluster keeps its mode.
- */
-export function startArgs(args: readonly string[], env: NodeJS.ProcessEnv): string[] {
-  const flags = readFlags(args)
-  const rest = args.filter(
-    (arg, i) => !/^--(together|no-service|seed(=.*)?)$/.test(arg) && args[i - 1] !== '--seed',
-  )
-  const given = flags['data-dir'] ?? (env.DATA_DIR || undefined)
-  const dir = String(given ?? defaultDataDir())
-  if (given === undefined) rest.push('--data-dir', dir)
-  const service = flags.service || args.includes('--no-service') ? undefined : boundService()
-  if (service !== undefined) rest.push('--service', service)
-  const isExplicit = args.includes('--together') || args.includes('--separate')
-  return isExplicit || existsSync(join(dir, 'quorate.json')) ? rest : ['--separate', ...rest]
 }

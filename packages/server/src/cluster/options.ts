@@ -1,6 +1,7 @@
 /** The options of `npm start`. Flags override environment variables, which override defaults. */
 
-import { resolve } from 'node:path'
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
@@ -13,6 +14,7 @@ import {
 import { parseRetention, RetentionError } from '../../../../src/member/background/retention.ts'
 import { parseLeaderPreference } from '../../../../src/member/leadership/placement.ts'
 import { flagOf, SETTINGS } from '../../../../src/member/settings.ts'
+import { BOOTSTRAP_FILE } from '../runtime/data-dir.ts'
 import type { TlsFlags } from '../runtime/tls.ts'
 
 export interface Options {
@@ -52,6 +54,14 @@ export interface Options {
   readonly verbose: boolean
   /** The name under which service bindings reach the cluster. Undefined if they do not. */
   readonly service: string | undefined
+  /** The file that `quorate dev` imports into a new cluster. */
+  readonly seed: string | undefined
+}
+
+/** The defaults of the project in which `quorate dev` runs. `npm start` has none. */
+export interface Project {
+  readonly defaultDataDir: () => string
+  readonly boundService: () => string | undefined
 }
 
 const WORKER = fileURLToPath(new URL('../../../../src/worker/main.ts', import.meta.url))
@@ -162,8 +172,9 @@ export class OptionError extends Error {}
 export function parseOptions(
   argv: readonly string[],
   env: Readonly<Record<string, string | undefined>>,
+  project?: Project,
 ): Options | 'help' {
-  const flags = readFlags(argv)
+  const flags = readFlags(argv, project !== undefined)
   if (flags.help) return 'help'
   const pick = (name: string, variable: string): OptionValue | undefined => {
     const flag = flags[name as keyof typeof flags]
@@ -172,8 +183,10 @@ export function parseOptions(
     return text === undefined || text === '' ? undefined : { text, from: variable }
   }
   const port = pick('port', 'PORT')
-  const dataDir = pick('data-dir', 'DATA_DIR')
-  if (dataDir?.text === '') throw new OptionError('--data-dir must not be empty')
+  const dataDir = pick('data-dir', 'DATA_DIR')?.text ?? project?.defaultDataDir() ?? '.quorate'
+  if (dataDir === '') throw new OptionError('--data-dir must not be empty')
+  // In a new cluster of `quorate dev`, members can be killed individually.
+  const prefersSeparate = project && !flags.together && !existsSync(join(dataDir, BOOTSTRAP_FILE))
   const members = pick('members', 'MEMBERS')
   const count = members && integer(members, 1, MAX_MEMBERS)
   const regions = pick('regions', 'REGIONS')
@@ -203,7 +216,7 @@ export function parseOptions(
   return {
     vars,
     port: port ? integer(port, 0, HIGHEST_PORT) : DEFAULT_PORT,
-    dataDir: resolve(dataDir?.text ?? '.quorate'),
+    dataDir: resolve(dataDir),
     members: count,
     regions: regions && regionList(regions, count),
     replicas: replicas && replicaList(replicas),
@@ -211,11 +224,12 @@ export function parseOptions(
     tls: tlsFlags(flags),
     entry: flags.entry === undefined ? defaultEntry : resolve(flags.entry),
     rtt,
-    separate: strict || flags.separate,
+    separate: strict || prefersSeparate || flags.separate,
     strict,
     restarts: !(flags['no-restart'] ?? false),
     verbose: flags.verbose ?? false,
-    service: flags.service,
+    service: flags.service || (flags['no-service'] ? undefined : project?.boundService()),
+    seed: flags.seed,
   }
 }
 
@@ -224,13 +238,15 @@ interface OptionValue {
   readonly from: string
 }
 
-function readFlags(argv: readonly string[]) {
-  const string = { type: 'string' } as const
+function readFlags(argv: readonly string[], isDev: boolean) {
+  const [string, boolean] = [{ type: 'string' }, { type: 'boolean' }] as const
+  const dev = { seed: string, together: boolean, 'no-service': boolean }
   try {
     return parseArgs({
       args: [...argv],
       options: {
         ...Object.fromEntries(Object.keys(SETTINGS).map((name) => [flagOf(name), string])),
+        ...((isDev ? dev : {}) as typeof dev),
         port: string,
         'data-dir': string,
         members: string,
@@ -245,15 +261,15 @@ function readFlags(argv: readonly string[]) {
         'trusted-ca-file': string,
         'client-crl-file': string,
         'self-signed-cert-validity': string,
-        'client-cert-auth': { type: 'boolean' },
-        'auto-tls': { type: 'boolean' },
-        'no-grpc': { type: 'boolean' },
+        'client-cert-auth': boolean,
+        'auto-tls': boolean,
+        'no-grpc': boolean,
         entry: string,
         service: string,
-        separate: { type: 'boolean' },
-        strict: { type: 'boolean' },
-        'no-restart': { type: 'boolean' },
-        verbose: { type: 'boolean' },
+        separate: boolean,
+        strict: boolean,
+        'no-restart': boolean,
+        verbose: boolean,
         rtt: string,
         help: { type: 'boolean', short: 'h' },
       },

@@ -1,8 +1,9 @@
-import { readFileSync } from 'node:fs'
-import { resolve } from 'node:path'
-import { expect, test } from 'vitest'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
 import { MAX_INITIAL_MEMBERS } from '../../../../src/limits.ts'
 import { flagOf, SETTINGS } from '../../../../src/member/settings.ts'
+import { temporaryDir } from '../../../../test/harness/processes.ts'
 import { HELP, MAX_MEMBERS, OptionError, parseOptions } from '../../src/cluster/options.ts'
 
 const entry = resolve('src/worker/main.ts')
@@ -162,12 +163,32 @@ test.each([
   [['--auto-tls', '--no-grpc'], {}, '--no-grpc cannot be combined with TLS'],
   [['--auto-tls', '--self-signed-cert-validity', '0'], {}, '"0" is not a whole number from 1 to'],
   [['--prot', '1'], {}, '--prot'],
+  [['--seed', 'seed.json'], {}, "Unknown option '--seed'"],
   [['word'], {}, 'word'],
   [['--replicas', 'oc,moon'], {}, 'unknown region "moon"'],
   [['--replicas', 'oc,oc'], {}, 'oc is listed twice'],
 ])('rejects %j %j: %s', (argv, env, message) => {
   expect(() => parseOptions(argv, env)).toThrow(OptionError)
   expect(() => parseOptions(argv, env)).toThrow(message)
+})
+
+test("quorate dev uses the project's defaults, and separate processes for a new cluster", () => {
+  const dataDir = temporaryDir(onTestFinished)
+  const project = { defaultDataDir: () => dataDir, boundService: () => 'store' }
+  const dev = (...argv: string[]) => parseOptions(argv, {}, project)
+  expect(dev('--seed', 'a.json')).toMatchObject({
+    dataDir,
+    service: 'store',
+    separate: true,
+    seed: 'a.json',
+  })
+  expect(dev('--together', '--no-service')).toMatchObject({
+    service: undefined,
+    separate: undefined,
+  })
+  writeFileSync(join(dataDir, 'quorate.json'), '{}')
+  expect(dev('--service', 'other')).toMatchObject({ service: 'other', separate: undefined })
+  expect(dev('--data-dir', join(dataDir, 'new'))).toMatchObject({ separate: true })
 })
 
 test('code, help and docs agree on the maximum number of members and ports', () => {
