@@ -46,8 +46,8 @@ export async function writeDuringGrant<T>(
  * and the remaining time in milliseconds.
  */
 export async function putWithTTL<T>(
-  caller: Caller,
-  ttl: number,
+  caller: Pick<Caller, 'call' | 'timeout'>,
+  ttl: number | bigint,
   options: CallOptions & PutOptions,
   put: (lease: bigint, timeout: number) => Promise<T>,
 ): Promise<T> {

@@ -1,12 +1,5 @@
-import { type Client, QuorateError } from '@quorate/client'
-import {
-  type Input,
-  LeaseGrant,
-  LeaseRevoke,
-  Put,
-  type PutRequest,
-  PutResponse,
-} from '@quorate/client/rpc'
+import { putWithTTL } from '@quorate/client/internal'
+import { type Input, Put, type PutRequest, PutResponse } from '@quorate/client/rpc'
 import { type Command, Option } from 'commander'
 import { connect } from '../connect.ts'
 import { globalsOf } from '../globals.ts'
@@ -46,8 +39,12 @@ export function register(program: Command): void {
       if (value === undefined && bytes.length === 0 && !options.ignoreValue)
         throw usageError('put requires a value, as an argument or on stdin')
       const client = await connect(command)
-      const response = await put(client, putRequest(key, bytes, options), options.ttl)
-      const { hex } = globalsOf(command)
+      const { hex, commandTimeout: timeout } = globalsOf(command)
+      const request = putRequest(key, bytes, options)
+      // `client.put` lacks `--ignore-value` and the response header.
+      const put = (lease = request.lease) => client.call(Put, { ...request, lease })
+      const caller = { call: client.call.bind(client), timeout }
+      const response = await (options.ttl ? putWithTTL(caller, options.ttl, {}, put) : put())
       reply(command, PutResponse, response, {
         simple: () => putLines(response, hex),
         fields: () => putFields(response, hex),
@@ -61,23 +58,6 @@ export function register(program: Command): void {
     'quorate put foo -- -1',
     'quorate put foo bar --ttl 60',
   )
-}
-
-/**
- * Sends `request`, with a new lease if `ttl` is set. `client.put` cannot be used here, because it
- * lacks `--ignore-value` and the response header.
- */
-async function put(client: Client, request: Input<PutRequest>, ttl?: bigint): Promise<PutResponse> {
-  if (ttl === undefined) return client.call(Put, request)
-  const { ID } = await client.call(LeaseGrant, { TTL: ttl })
-  try {
-    return await client.call(Put, { ...request, lease: ID })
-  } catch (error) {
-    // If the put may have been applied, revoking the lease would delete the key.
-    if (error instanceof QuorateError && error.outcome === 'not done')
-      await client.call(LeaseRevoke, { ID }).catch(() => {})
-    throw error
-  }
 }
 
 /** Adds the arguments and options of `put`. `txn` uses them too. */

@@ -1,4 +1,5 @@
 /** Code that the CLI and the dashboard share. It is not a public API, and can change. */
+export { putWithTTL } from '../grant.ts'
 export * from './format.ts'
 export * from './import.ts'
 export * from './items.ts'
