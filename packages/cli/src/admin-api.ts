@@ -48,16 +48,7 @@ export class AdminError extends CommandError {
 /**
  * Calls the admin API (as `--user root`, with the root password) and returns the parsed response.
  */
-export function adminRequest(
-  command: Command,
-  path: string,
-  call?: AdminRequestOptions,
-): Promise<unknown> {
-  return adminRequestWith(globalsOf(command), path, call)
-}
-
-/** Like `adminRequest`, but with explicit global options. */
-export async function adminRequestWith(
+export async function adminRequest<T = unknown>(
   globals: Globals,
   path: string,
   {
@@ -69,7 +60,7 @@ export async function adminRequestWith(
     timeout = 0,
     signal,
   }: AdminRequestOptions = {},
-): Promise<unknown> {
+): Promise<T> {
   const [url = ''] = endpointUrls(globals)
   checkSavedLogin([url], globals)
   const authorization = await authorizationHeader(globals, useToken)
@@ -87,9 +78,9 @@ export async function adminRequestWith(
     const advice = 'Check that the cluster is running and that --endpoints is correct.'
     throw new CommandError(message, EXIT.error, code === 'ECONNREFUSED' ? advice : undefined)
   })
-  if (response.ok && onLine !== undefined) return readLastLine(response, onLine)
+  if (response.ok && onLine !== undefined) return (await readLastLine(response, onLine)) as T
   const text = await response.text()
-  if (response.ok) return isText ? text : parseResponse(text, url)
+  if (response.ok) return (isText ? text : parseResponse(text, url)) as T
   const message = errorMessage(text)
   if (response.status === 404 && message === undefined)
     throw new CommandError(`${url} is not a Quorate deployment: it has no admin API`)
@@ -126,29 +117,24 @@ async function readLastLine({ body }: Response, onLine: OnLine): Promise<unknown
   return last
 }
 
+type Restored = Readonly<Record<'cluster' | 'revision', string>>
+
 /** Restores a backup into the cluster named by `--cluster-name`, and shows progress. */
-export async function requestRestore(
-  command: Command,
-  query: URLSearchParams,
-  upload?: Upload,
-): Promise<unknown> {
-  const path = `${clusterPath(command)}/restore?progress=true&${query}`
+export async function requestRestore(command: Command, query: URLSearchParams, body?: Upload) {
+  const globals = globalsOf(command)
+  const path = `${clusterPath(globals.clusterName)}/restore?progress=true&${query}`
   const onLine: OnLine = ({ restored, size }) => {
     if (restored !== undefined) progress(Number(restored), Number(size))
   }
-  const response = await adminRequest(command, path, { body: upload, onLine }).finally(() =>
+  const response = await adminRequest<Restored>(globals, path, { body, onLine }).finally(() =>
     progress(0, 0),
   )
   printWarnings(response)
   return response
 }
 
-export function clusterPath(command: Command): string {
-  return clusterPathOf(globalsOf(command))
-}
-
-function clusterPathOf({ clusterName = 'default' }: Globals): string {
-  return `/clusters/${clusterName}`
+export function clusterPath(name = 'default'): string {
+  return `/clusters/${encodeURIComponent(name)}`
 }
 
 async function authorizationHeader(globals: Globals, useToken: boolean) {
@@ -157,7 +143,7 @@ async function authorizationHeader(globals: Globals, useToken: boolean) {
   if (!useToken) return `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`
   const login = fetchWith(tlsOptions(globals))
   const [url = ''] = endpointUrls(globals)
-  const response = await login(`${url}${clusterPathOf(globals)}/v3/auth/authenticate`, {
+  const response = await login(`${url}${clusterPath(globals.clusterName)}/v3/auth/authenticate`, {
     method: 'POST',
     body: JSON.stringify({ name: username, password }),
   })

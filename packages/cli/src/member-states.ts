@@ -30,13 +30,14 @@ const MIN_LIST_TIMEOUT_MS = 15_000
 
 /** Returns the members, sorted by name. Throws a CommandError if none of them responds. */
 export async function fetchMemberStates(command: Command): Promise<MemberState[]> {
-  const { commandTimeout } = globalsOf(command)
+  const globals = globalsOf(command)
+  const { commandTimeout, clusterName } = globals
   const metrics = (path: string, timeout: number) =>
-    adminRequest(command, `${clusterPath(command)}${path}/metrics`, {
+    adminRequest<string>(globals, `${clusterPath(clusterName)}${path}/metrics`, {
       method: 'GET',
       isText: true,
       timeout,
-    }) as Promise<string>
+    })
   const read = async ([, name = '', region = '']: readonly string[]): Promise<MemberState> => {
     try {
       return parseState(name, await metrics(`/members/${name}`, commandTimeout))

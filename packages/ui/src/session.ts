@@ -1,6 +1,7 @@
 /** The dashboard's session: the cluster, the user, and the keys that the user may read. */
 
 import { type CallOptions, type Client, connect, QuorateError } from '@quorate/client'
+import type { Cluster } from '@quorate/client/internal'
 import { Authenticate, RoleGet, Status, UserGet } from '@quorate/client/rpc'
 import { type Raw, type Span, toRaw } from './keys/raw.ts'
 import { hasReason } from './reason.ts'
@@ -156,9 +157,7 @@ async function fetchOrThrow(
 }
 
 /** Lists the deployment's clusters. This requires the default cluster's root, or the password. */
-export async function listClusters(
-  authorization: string | undefined,
-): Promise<readonly { readonly name: string; readonly state: string }[]> {
+export async function listClusters(authorization: string | undefined): Promise<readonly Cluster[]> {
   return (await (await fetchOrThrow(`${deploymentURL}/clusters`, authorization)).json()).clusters
 }
 

@@ -1,21 +1,10 @@
+import type { BackupList, BackupResult } from '@quorate/client/internal'
 import type { Command } from 'commander'
 import { AdminError, adminRequest, clusterPath } from '../admin-api.ts'
 import { resolveCredentials } from '../connect.ts'
 import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
-
-interface Backup {
-  readonly key: string
-  readonly created: boolean
-  readonly revision: string
-  readonly removed: readonly string[]
-}
-
-interface BackupList {
-  readonly backups: readonly string[]
-  readonly admin_backups?: readonly string[]
-}
 
 export function register(program: Command): void {
   const command = program
@@ -32,7 +21,7 @@ use "quorate snapshot save".`),
     )
     .action(async ({ list }: { readonly list?: boolean }) => {
       if (list) return listAll(command)
-      const response = (await request(command, 'POST', 'backup')) as Backup
+      const response = await request<BackupResult>(command, 'POST', 'backup')
       const { key, created, revision, removed } = response
       const removedLines = removed.map((old) => `Removed ${old}\n`).join('')
       show(command, {
@@ -47,10 +36,11 @@ use "quorate snapshot save".`),
 }
 
 /** Calls as the deployment's owner if the user has the root password, or else as an admin. */
-async function request(command: Command, method: 'GET' | 'POST', name: string): Promise<unknown> {
+async function request<T>(command: Command, method: 'GET' | 'POST', name: string): Promise<T> {
+  const globals = globalsOf(command)
   const send = (useToken: boolean) =>
-    adminRequest(command, `${clusterPath(command)}/${name}`, { method, useToken })
-  if ((await resolveCredentials(globalsOf(command))).username !== 'root') return send(true)
+    adminRequest<T>(globals, `${clusterPath(globals.clusterName)}/${name}`, { method, useToken })
+  if ((await resolveCredentials(globals)).username !== 'root') return send(true)
   return send(false).catch((error: unknown) => {
     if (error instanceof AdminError && error.status === 401) return send(true)
     throw error
@@ -58,7 +48,7 @@ async function request(command: Command, method: 'GET' | 'POST', name: string): 
 }
 
 async function listAll(command: Command): Promise<void> {
-  const response = (await request(command, 'GET', 'backups')) as BackupList
+  const response = await request<BackupList>(command, 'GET', 'backups')
   // The last line is the backup that a script should restore.
   const backups = [...(response.admin_backups ?? []), ...response.backups]
   show(command, {

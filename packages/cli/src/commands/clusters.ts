@@ -1,18 +1,13 @@
+import type { Cluster, ClusterList } from '@quorate/client/internal'
 import { type Command, Option } from 'commander'
-import { adminRequest } from '../admin-api.ts'
+import { adminRequest, clusterPath } from '../admin-api.ts'
 import { CommandError } from '../errors.ts'
+import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { renderTable } from '../output/table.ts'
 import { jurisdictionOption, printWarnings } from '../placement.ts'
 import { confirm } from '../prompt.ts'
-
-interface Cluster {
-  readonly name: string
-  readonly state: string
-  readonly jurisdiction?: string
-  readonly members?: readonly { readonly name: string; readonly region?: string }[]
-}
 
 export interface InitialMembers {
   readonly regions?: readonly string[]
@@ -52,8 +47,10 @@ function list(clusters: Command): void {
     .command('list')
     .description('List all clusters with their members and regions.')
     .action(async () => {
-      const response = await adminRequest(command, '/clusters', { method: 'GET' })
-      const { clusters: all } = response as { readonly clusters: readonly Cluster[] }
+      const response = await adminRequest<ClusterList>(globalsOf(command), '/clusters', {
+        method: 'GET',
+      })
+      const { clusters: all } = response
       show(command, {
         simple: () => all.map(formatCluster).join(''),
         json: () => response,
@@ -87,9 +84,11 @@ was interrupted, running the command again resumes it.`),
     )
     .argument('<name>')
     .action(async (name: string, initialMembers: InitialMembers) => {
-      const response = await adminRequest(command, pathOf(name), { body: initialMembers })
+      const response = await adminRequest<Cluster>(globalsOf(command), clusterPath(name), {
+        body: initialMembers,
+      })
       printWarnings(response)
-      show(command, { simple: () => formatCluster(response as Cluster), json: () => response })
+      show(command, { simple: () => formatCluster(response), json: () => response })
     })
   example(
     command,
@@ -111,8 +110,10 @@ function remove(clusters: Command): void {
           undefined,
           'Use --yes to skip the confirmation prompt.',
         )
-      const response = await adminRequest(command, pathOf(name), { method: 'DELETE' })
-      const { members = [] } = response as Cluster
+      const response = await adminRequest<Cluster>(globalsOf(command), clusterPath(name), {
+        method: 'DELETE',
+      })
+      const { members = [] } = response
       const pending = members.map((member) => member.name).join(', ')
       show(command, {
         simple: () =>
@@ -121,8 +122,4 @@ function remove(clusters: Command): void {
       })
     })
   example(command, 'quorate clusters delete prod')
-}
-
-function pathOf(name: string): string {
-  return `/clusters/${encodeURIComponent(name)}`
 }

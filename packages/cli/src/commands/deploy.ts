@@ -1,7 +1,9 @@
 /** Deploys a cluster that requires authentication, or updates an existing deployment. */
+
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { QuorateError } from '@quorate/client'
+import type { Cluster } from '@quorate/client/internal'
 import type { Command } from 'commander'
 import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
 import {
@@ -15,7 +17,7 @@ import {
   storedJurisdiction,
 } from '../../../../src/cluster/regions.ts'
 import { splitReplicaRegions } from '../../../../src/cluster/replicas.ts'
-import { AdminError, adminRequestWith } from '../admin-api.ts'
+import { AdminError, adminRequest } from '../admin-api.ts'
 import { clientTo, endpointUrls } from '../connect.ts'
 import { setUpAppUser } from '../deploy/app-user.ts'
 import { deployReplicas, expectedReplicas } from '../deploy/replicas.ts'
@@ -335,7 +337,7 @@ async function createCluster(
   for (;;) {
     try {
       const options = { body: placement, timeout: REQUEST_TIMEOUT_MS }
-      const response = await adminRequestWith(admin, `/clusters/${cluster}`, options)
+      const response = await adminRequest(admin, `/clusters/${cluster}`, options)
       // The default cluster's regions were checked before the upload.
       if (cluster !== DEFAULT_CLUSTER) printWarnings(response)
       return true
@@ -359,8 +361,8 @@ async function checkExistingCluster(
   requested: string | undefined,
 ): Promise<void> {
   if (requested === undefined) return
-  const response = await adminRequestWith(admin, `/clusters/${cluster}`, { method: 'GET' })
-  const { jurisdiction = NO_JURISDICTION } = response as { readonly jurisdiction?: string }
+  const response = await adminRequest<Cluster>(admin, `/clusters/${cluster}`, { method: 'GET' })
+  const { jurisdiction = NO_JURISDICTION } = response
   if (jurisdiction !== requested)
     throw new CommandError(
       `the jurisdiction of cluster ${cluster} is ${jurisdiction} and cannot be changed`,

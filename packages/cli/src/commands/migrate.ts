@@ -76,7 +76,7 @@ async function migrate(
   const response = await restored.catch((error: CommandError) => {
     throw new CommandError(error.message, error.exitCode, adviceFor(error, upload.length))
   })
-  const { cluster = '', revision = '0' } = response as Readonly<Record<string, string>>
+  const { cluster = '', revision = '0' } = response
   log(`Created cluster ${cluster} at revision ${revision}. Comparing hashes`)
   // The new cluster has the same users as the source.
   const globals = globalsOf(command)

@@ -1,8 +1,9 @@
 /** Restores a whole deployment from its backup bucket. See docs/guides/backup.md. */
+import type { BackupList } from '@quorate/client/internal'
 import type { Command } from 'commander'
 import { isName } from '../../../../src/cluster/names.ts'
 import { NO_JURISDICTION } from '../../../../src/cluster/regions.ts'
-import { AdminError, adminRequestWith } from '../admin-api.ts'
+import { AdminError, adminRequest, clusterPath } from '../admin-api.ts'
 import { CommandError } from '../errors.ts'
 import { type Globals, globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
@@ -36,7 +37,7 @@ that already exist are skipped, so you can run the command again after a failure
     .action(async (backup: string) => {
       const globals = globalsOf(command)
       const path = `/backups/clusters?${new URLSearchParams({ from: backup })}`
-      const clusters = parseList(await adminRequestWith(globals, path, { method: 'GET' }), backup)
+      const clusters = parseList(await adminRequest(globals, path, { method: 'GET' }), backup)
       // Name the jurisdiction, so that a deployment without that setting rejects the restore.
       const jurisdiction = clusters.find(({ name }) => name === 'default')?.jurisdiction
       const query = { from: backup, ...(jurisdiction && { jurisdiction }) }
@@ -92,10 +93,8 @@ async function restoreNewest(
   globals: Globals,
   { name, id, members, jurisdiction = NO_JURISDICTION }: ListedCluster,
 ): Promise<Outcome> {
-  const path = `/clusters/${encodeURIComponent(name)}/backups`
-  const { backups } = (await adminRequestWith(globals, path, { method: 'GET' })) as {
-    readonly backups: readonly string[]
-  }
+  const path = `${clusterPath(name)}/backups`
+  const { backups } = await adminRequest<BackupList>(globals, path, { method: 'GET' })
   const from = backups.findLast((key) => key.endsWith('.db'))
   if (from === undefined) {
     const detail = `it has no backup by the deployment's owner. To use a cluster admin's, run "quorate restore"`
@@ -119,10 +118,10 @@ async function restore(
   cluster: string,
   query: { readonly from: string } & Readonly<Record<string, string>>,
 ): Promise<Outcome> {
-  const path = `/clusters/${encodeURIComponent(cluster)}/restore?progress=true`
+  const path = `${clusterPath(cluster)}/restore?progress=true`
   try {
     // Progress lines keep the connection from going idle during a long restore.
-    await adminRequestWith(globals, `${path}&${new URLSearchParams(query)}`, { onLine: () => {} })
+    await adminRequest(globals, `${path}&${new URLSearchParams(query)}`, { onLine: () => {} })
     return { cluster, result: 'restored', detail: query.from }
   } catch (error) {
     if (!(error instanceof AdminError)) throw error

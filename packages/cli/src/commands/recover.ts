@@ -2,6 +2,7 @@
 import type { Command } from 'commander'
 import { adminRequest, clusterPath } from '../admin-api.ts'
 import { CommandError } from '../errors.ts'
+import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { fetchMemberStates, type LogEnd, type MemberState } from '../member-states.ts'
 import { show } from '../output/show.ts'
@@ -64,10 +65,10 @@ cluster still has a quorum, use "quorate member remove" instead. Prompts for con
           undefined,
           'Use --yes to skip the confirmation prompt.',
         )
-      const path = `${clusterPath(command)}/members/${encodeURIComponent(name)}/recover`
-      const response = (await adminRequest(command, path, {
-        body: force ? { force } : {},
-      })) as Recovered
+      const globals = globalsOf(command)
+      const path = `${clusterPath(globals.clusterName)}/members/${encodeURIComponent(name)}/recover`
+      const body = force ? { force } : {}
+      const response = await adminRequest<Recovered>(globals, path, { body })
       show(command, {
         simple: () =>
           `${name} is now the only member, at revision ${response.revision}. Removed: ${response.lost_members.join(', ')}\n` +

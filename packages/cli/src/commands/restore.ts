@@ -68,7 +68,7 @@ The backup is a local file or a key from "quorate backup --list". Name the new c
         ...(force && { force: 'true' }),
       })
       const response = await requestRestore(command, query, upload)
-      const { cluster, revision } = response as Readonly<Record<string, string>>
+      const { cluster, revision } = response
       show(command, {
         simple: () => `Restored cluster ${cluster} at revision ${revision}\n`,
         json: () => response,

@@ -1,6 +1,7 @@
 /** Shows and finalizes upgrades. See docs/guides/upgrading.md. */
+import type { ClusterList } from '@quorate/client/internal'
 import type { Command } from 'commander'
-import { AdminError, adminRequestWith } from '../admin-api.ts'
+import { AdminError, adminRequest, clusterPath } from '../admin-api.ts'
 import { CommandError } from '../errors.ts'
 import { type Globals, globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
@@ -96,28 +97,20 @@ reachable and runs the new release. Prompts for confirmation.`),
       // new clusters, and every other cluster is looked up in it.
       for (const before of pending.toReversed()) {
         const body = { format: before.target_format }
-        const after = await adminRequestWith(globals, `${pathOf(before.cluster)}/finalize`, {
-          body,
-        })
-        upgrades[upgrades.indexOf(before)] = after as ClusterUpgrade
+        const path = `${clusterPath(before.cluster)}/upgrade/finalize`
+        upgrades[upgrades.indexOf(before)] = await adminRequest<Upgrade>(globals, path, { body })
       }
       print(command, upgrades)
     })
   example(command, 'quorate upgrade finalize', 'quorate --cluster-name prod upgrade finalize --yes')
 }
 
-function pathOf(cluster: string): string {
-  return `/clusters/${encodeURIComponent(cluster)}/upgrade`
-}
-
 async function readUpgrades(globals: Globals): Promise<Upgrade[]> {
   const read = (name: string) =>
-    adminRequestWith(globals, pathOf(name), { method: 'GET' }) as Promise<Upgrade>
+    adminRequest<Upgrade>(globals, `${clusterPath(name)}/upgrade`, { method: 'GET' })
   const { clusterName } = globals
   if (clusterName !== undefined) return [await read(clusterName)]
-  const { clusters } = (await adminRequestWith(globals, '/clusters', { method: 'GET' })) as {
-    readonly clusters: readonly { readonly name: string; readonly state: string }[]
-  }
+  const { clusters } = await adminRequest<ClusterList>(globals, '/clusters', { method: 'GET' })
   const names = clusters.filter(({ state }) => state === 'ready').map(({ name }) => name)
   const upgrades: Upgrade[] = []
   for (let i = 0; i < names.length; i += CONCURRENCY) {

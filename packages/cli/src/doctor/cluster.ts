@@ -54,7 +54,7 @@ export async function clusterFindings(
   await response.text()
   const serverVersion = response.headers.get('quorate-version')
   const anonymousRead = await fetch(
-    `${url}${serverVersion ? clusterPath(command) : ''}/v3/kv/range`,
+    `${url}${serverVersion ? clusterPath(globalsOf(command).clusterName) : ''}/v3/kv/range`,
     {
       method: 'POST',
       body: JSON.stringify({ key: KEY.toString('base64') }),

@@ -8,7 +8,7 @@ import { parseVitals, type Vitals } from '../../../../src/base/vitals.ts'
 import { DEFAULT_CLUSTER, isName } from '../../../../src/cluster/names.ts'
 import { NO_JURISDICTION, REGIONS } from '../../../../src/cluster/regions.ts'
 import { replicaName } from '../../../../src/cluster/replicas.ts'
-import { AdminError, type AdminRequestOptions, adminRequestWith } from '../admin-api.ts'
+import { AdminError, type AdminRequestOptions, adminRequest } from '../admin-api.ts'
 import type { InitialMembers } from '../commands/clusters.ts'
 import { clientTo, endpointUrls } from '../connect.ts'
 import { CommandError } from '../errors.ts'
@@ -57,7 +57,7 @@ export class TemporaryClusters {
   async create(overrides: InitialMembers, signal: AbortSignal): Promise<TemporaryCluster> {
     const read = { method: 'GET', timeout: CALL_TIMEOUT_MS, signal } as const
     const { replicas, ...defaults } = parsePlacement(
-      await adminRequestWith(this.#globals, `/clusters/${DEFAULT_CLUSTER}`, read),
+      await adminRequest(this.#globals, `/clusters/${DEFAULT_CLUSTER}`, read),
     )
     // The default cluster's regions may not suit other members or another jurisdiction.
     const { members, regions, jurisdiction = defaults.jurisdiction } = overrides
@@ -86,7 +86,7 @@ export class TemporaryClusters {
   /** The request cannot be canceled, because it could then take effect after the deletion. */
   #create(name: string, suffix: string, body: object): Promise<unknown> {
     const options = { body, timeout: CREATE_TIMEOUT_MS }
-    const request = adminRequestWith(this.#globals, `/clusters/${name}${suffix}`, options)
+    const request = adminRequest(this.#globals, `/clusters/${name}${suffix}`, options)
     this.#creations.set(name, request)
     return request
   }
@@ -104,7 +104,7 @@ export class TemporaryClusters {
     const options = { method: 'DELETE', timeout: CALL_TIMEOUT_MS } as const
     for (let attempt = 1; ; attempt++) {
       try {
-        const response = await adminRequestWith(this.#globals, `/clusters/${name}`, options)
+        const response = await adminRequest(this.#globals, `/clusters/${name}`, options)
         const { state } = Object(response)
         if (state === 'deleted' || state === 'deleting') return undefined
         throw new CommandError('the deployment did not confirm the deletion')
@@ -186,7 +186,7 @@ export class TemporaryCluster {
 
   #callMember(member: string, path: string, options: AdminRequestOptions): Promise<unknown> {
     const url = `/clusters/${this.name}/members/${member}/${path}`
-    return adminRequestWith(this.#globals, url, { ...options, timeout: CALL_TIMEOUT_MS })
+    return adminRequest(this.#globals, url, { ...options, timeout: CALL_TIMEOUT_MS })
   }
 }
 

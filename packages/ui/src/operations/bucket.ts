@@ -1,4 +1,5 @@
 /** Requests to list, create and restore backups. */
+import type { BackupList, BackupResult } from '@quorate/client/internal'
 import { hasReason } from '../reason.ts'
 import { deploymentURL, httpError, listClusters, type Session } from '../session.ts'
 
@@ -24,10 +25,10 @@ function parseBackupKey(key: string, requestedBy: Backup['requestedBy']): readon
 export async function listBackups({ request }: Session): Promise<readonly Backup[] | null> {
   try {
     const response = await request('/backups')
-    const list = (await response.json()) as Record<'backups' | 'admin_backups', readonly string[]>
+    const { backups, admin_backups = [] }: BackupList = await response.json()
     const all = [
-      ...list.admin_backups.flatMap((key) => parseBackupKey(key, 'Cluster admin')),
-      ...list.backups.flatMap((key) => parseBackupKey(key, 'Owner')),
+      ...admin_backups.flatMap((key) => parseBackupKey(key, 'Cluster admin')),
+      ...backups.flatMap((key) => parseBackupKey(key, 'Owner')),
     ]
     return all.sort((a, b) => a.createdAt.getTime() - b.createdAt.getTime()).reverse()
   } catch (error) {
@@ -39,10 +40,7 @@ export async function listBackups({ request }: Session): Promise<readonly Backup
 /** Creates a backup and returns a status message. */
 export async function backUp({ request }: Session): Promise<string> {
   const response = await request('/backup', { method: 'POST' })
-  const { created, removed } = (await response.json()) as {
-    readonly created: boolean
-    readonly removed: readonly string[]
-  }
+  const { created, removed }: BackupResult = await response.json()
   if (!created) return 'No backup needed: nothing has changed since the last one.'
   const deleted = removed.length === 0 ? '' : ` Old backups deleted: ${removed.length}.`
   return `Backup created.${deleted}`
