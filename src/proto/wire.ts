@@ -258,13 +258,12 @@ export class ReverseWriter {
     this.#buf[at] = n
   }
 
+  /** Writes a varint of 2^28 or more. It is split once, because each bigint operation allocates. */
   #varint64(u: bigint): void {
-    const bytes: number[] = []
-    for (; u > 127n; u >>= 7n) bytes.push(Number(u & 0x7fn) | 0x80)
-    bytes.push(Number(u))
-    this.#reserve(bytes.length)
-    this.#pos -= bytes.length
-    this.#buf.set(bytes, this.#pos)
+    this.#varint(Number(u >> 28n))
+    this.#reserve(4)
+    const low = Number(u & 0xfffffffn)
+    for (let shift = 21; shift >= 0; shift -= 7) this.#buf[--this.#pos] = (low >> shift) | 0x80
   }
 
   #tag(field: number, wireType: number): void {
