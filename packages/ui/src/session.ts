@@ -58,7 +58,7 @@ export async function resume(): Promise<Session | null> {
 
 /** Throws if the username or password is incorrect. */
 export async function logIn(name: string, password: string): Promise<Session | null> {
-  const client = connect({ url: clusterURL, session: false })
+  const client = connect({ url: clusterURL })
   const { token } = await client.call(Authenticate, { name, password })
   return open({ user: name, token })
 }
@@ -106,7 +106,7 @@ async function currentRanges(client: Client, user: string, stored: Login['ranges
 }
 
 async function open({ user, token, ranges: stored }: Login): Promise<Session | null> {
-  const probe = connect({ url: clusterURL, session: false, token })
+  const probe = connect({ url: clusterURL, token })
   try {
     // Any user may read the status. It needs no quorum, so the dashboard opens during an outage.
     await probe.call(Status, {})
@@ -126,8 +126,7 @@ async function open({ user, token, ranges: stored }: Login): Promise<Session | n
   return {
     ended,
     client: connect({ url: clusterURL, session: true, ...credentials() }),
-    member: (name) =>
-      connect({ url: `${clusterURL}/members/${name}`, session: false, ...credentials() }),
+    member: (name) => connect({ url: `${clusterURL}/members/${name}`, ...credentials() }),
     request: (path, init) => fetchOrThrow(`${clusterURL}${path}`, token, init),
     authorization: token,
     user: user ?? null,

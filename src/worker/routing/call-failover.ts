@@ -143,8 +143,8 @@ class CallAttempts {
     if (reason === 'clusterReplacing' || reason === 'writeRateLimited') return { response }
     if (reason === 'stopped' && this.#isDecisive(address)) this.#stopped++
     if (response.unknown) return 'next'
-    // Another member may have just issued a token that is new to this isolate. A learner may not have
-    // applied its promotion yet, or this edge's list is stale.
+    // Another member may have just issued a token that is new to this isolate. A learner may not
+    // have applied its promotion yet, or this edge's list is stale.
     const mayBeStale =
       (response.code === Code.Unauthenticated && hasUnverifiedToken(this.#call)) ||
       reason === 'learnerNotSupported'

@@ -47,8 +47,8 @@ export interface Failure {
 export type Outcome<T> = { readonly value: T } | Failure
 
 /**
- * Runs `attempt` at the cluster's location, and again whenever its failure shows that the cluster is
- * somewhere else or has just been created. Returns the first value, or the error for the caller.
+ * Runs `attempt` at the cluster's location, and again whenever its failure shows that the cluster
+ * is somewhere else or has just been created. Returns the first value, or the error for the caller.
  */
 export async function withCluster<T>(
   directory: Directory,

@@ -2,6 +2,7 @@
  * Keeps unauthenticated callers from finding out which clusters exist when the deployment requires
  * authentication. It also ensures that their lookups do not cost a quorum round trip.
  */
+import { EMPTY } from '../../base/bytes.ts'
 import { type ClusterRecord, noSuchCluster } from '../../cluster/list.ts'
 import { decodeList } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
@@ -36,7 +37,6 @@ import { callerPoint } from './proximity.ts'
 
 const { Method } = quorate.member
 const TIMEOUT: CallResponse = errorFields('timeout')
-const EMPTY = new Uint8Array(0)
 
 /** Returns the error for a cluster that is listed but not ready yet. */
 export function clusterCreatingError({ name, restored }: ClusterRecord): EtcdError {

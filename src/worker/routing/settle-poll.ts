@@ -5,6 +5,7 @@
  * The isolate's cached membership only decides whom to ask first. Who counts is decided by a member
  * that has reached the goal, because its membership is at least as new as the write.
  */
+import { EMPTY } from '../../base/bytes.ts'
 import { MAX_MEMBERS, RETRY_AFTER_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
@@ -26,7 +27,6 @@ type Member = quorate.member.IMember
  * members that lag must not keep the others waiting for long.
  */
 const POLL_MS = 1000
-const EMPTY = new Uint8Array(0)
 
 export class SettlePoll {
   readonly #call: Call

@@ -3,8 +3,6 @@ import { EMPTY } from '../../base/bytes.ts'
 import { hasFlag, type Lane, methodSpec } from '../../etcd/methods.ts'
 import type { Call } from './call-batcher.ts'
 
-export type { Lane }
-
 /** Returns a call's lane. A minimum revision replaces the ReadIndex round, but may take long. */
 export function laneOf({ method, body, minRevision }: Call): Lane {
   if (minRevision !== undefined && minRevision !== null && Number(minRevision) > 0) return 'slow'
