@@ -1,7 +1,22 @@
 /** The history check of `quorate verify`, and its behavior against a broken server. */
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { type Call, findViolation } from '../src/verify/history.ts'
 import { quorate, serve } from './run.ts'
+
+// A pause moves the clock forward instead of waiting.
+vi.mock('node:timers/promises', async (importOriginal) => {
+  const timers = await importOriginal<typeof import('node:timers/promises')>()
+  const now = performance.now.bind(performance)
+  let skipped = 0
+  performance.now = () => now() + skipped
+  return {
+    async setTimeout(ms: number, value: unknown, options?: { signal: AbortSignal }) {
+      const end = performance.now() + ms
+      await timers.setTimeout(0, value, options)
+      skipped += Math.max(0, end - performance.now())
+    },
+  }
+})
 
 describe('the history check', () => {
   const value = (version: number) => (version === 0 ? '' : `v${version}`)
@@ -73,6 +88,8 @@ test('empty responses pass no check', async () => {
   )
   const { status, checks } = JSON.parse(out) as { status: string; checks: { status: string }[] }
   expect(status).toBe('failed')
+  // Each check must reject the responses, not run out of time.
+  expect(out).not.toMatch(/not run|timed out/)
   expect(checks.map(({ status }) => status)).toEqual([...Array(11).fill('failed'), 'passed'])
 })
 

@@ -1,5 +1,5 @@
 /** Raft messages and keepalives get through while a cluster is rejecting other calls. */
-import { afterEach, expect, test } from 'vitest'
+import { afterEach, expect, onTestFinished, test } from 'vitest'
 import { MAX_WAITING_CALLS } from '../../../src/limits.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { keepAlive, keepAlives, Method, put, timeToLive } from '../../harness/requests.ts'
@@ -8,6 +8,10 @@ let cluster: Cluster
 afterEach(() => cluster.dispose())
 
 test('leases survive and the leader stays while every member is rejecting puts', () => {
+  // Most of this test's time would go into the stack traces of the rejected calls.
+  const { stackTraceLimit } = Error
+  Error.stackTraceLimit = 0
+  onTestFinished(() => void Object.assign(Error, { stackTraceLimit }))
   cluster = Cluster.alwaysAwake(1)
   const { leader } = cluster
   const { term } = leader
