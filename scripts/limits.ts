@@ -5,6 +5,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import * as values from '../src/limits.ts'
+import { markdownTable } from './markdown.ts'
 
 export interface Limit {
   readonly name: string
@@ -90,12 +91,7 @@ function renderTable(limits: readonly Limit[]): string {
     markCode(description),
     markCode(ifExceeded).replace(/^[a-z]/, (letter) => letter.toUpperCase()),
   ])
-  const widths = head.map((cell, i) =>
-    Math.max(cell.length, ...rows.map((row) => (row[i] ?? '').length)),
-  )
-  const line = (cells: readonly string[]) =>
-    `| ${cells.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join(' | ')} |`
-  return [line(head), line(widths.map((width) => '-'.repeat(width))), ...rows.map(line)].join('\n')
+  return markdownTable(head, rows)
 }
 
 /** Regenerates the tables in `page`, one per section. */

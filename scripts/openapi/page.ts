@@ -1,5 +1,6 @@
 /** Renders the endpoint reference in docs/reference/http.md from the OpenAPI document. */
 import { anchorOf } from '../../site/pages.ts'
+import { markdownTable } from '../markdown.ts'
 import { type Body, type Document, messageName, type Operation, type Schema } from './schema.ts'
 
 /** The part of the page above this marker is written by hand. */
@@ -36,7 +37,7 @@ export function renderHttpReference(page: string, { tags, paths, components }: D
     const intro = description === undefined ? [] : [`${wrap(description)}\n`]
     return rows.length === 0
       ? []
-      : [...intro, ...renderTable([['Field', 'Type', 'Description'], ...rows]), '']
+      : [...intro, markdownTable(['Field', 'Type', 'Description'], rows), '']
   }
 
   const parts = [page.slice(0, page.indexOf(MARK)) + MARK]
@@ -75,15 +76,6 @@ function typeOf(schema: Schema, headings: ReadonlyMap<string, string>): string {
   if (name !== '') return `[${name}](#${anchorOf(headings.get(name) ?? name)})`
   if (schema.enum !== undefined) return schema.enum.map((value) => `\`${value}\``).join(', ')
   return schema.contentEncoding ?? schema.format ?? schema.type ?? ''
-}
-
-/** Renders a Markdown table, aligned as the formatter would align it. */
-function renderTable(rows: readonly (readonly string[])[]): string[] {
-  const widths = [0, 1, 2].map((i) => Math.max(3, ...rows.map((row) => row[i]?.length ?? 0)))
-  const lineOf = (row: readonly string[]) =>
-    `| ${row.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join(' | ')} |`
-  const rule = widths.map((width) => '-'.repeat(width))
-  return [lineOf(rows[0] ?? []), lineOf(rule), ...rows.slice(1).map(lineOf)]
 }
 
 /** Wraps text at 100 columns. */
