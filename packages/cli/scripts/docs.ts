@@ -28,7 +28,7 @@ async function renderPage(page: string): Promise<string> {
       parts.push(`## ${group.replace(/:$/, '')}\n`)
     }
     for (const leaf of leafCommands(command))
-      parts.push(`### ${commandPath(leaf)}\n`, block(renderHelp(leaf)))
+      parts.push(`### ${commandPath(leaf)}\n`, block(renderHelp(leaf.helpOption(false))))
   }
   return `${parts.join('\n').trimEnd()}\n`
 }
@@ -38,7 +38,7 @@ function globalOptionsHelp(program: Command): string {
 }
 
 function block(text: string): string {
-  return `${FENCE}\n${text.trimEnd()}\n${FENCE}\n`
+  return `${FENCE}\n${text.replace(/ +$/gm, '').trimEnd()}\n${FENCE}\n`
 }
 
 export function leafCommands(command: Command): Command[] {

@@ -162,9 +162,16 @@ test('builds a range from a key, a range end, --prefix or --from-key', () => {
 })
 
 test.each([
+  ['compact', 'Discard key history'],
+  ['user del', 'Delete a user'],
+  ['role del', 'Delete a role'],
+])('accepts the alias %s', async (line, description) => {
+  expect((await quorate([...line.split(' '), '--help'])).out).toContain(description)
+})
+
+test.each([
   ['mem list', "unknown command 'mem'"],
-  ['compact 5', 'Did you mean compaction?'],
-  ['user del ann', "unknown command 'del'"],
+  ['member li', "unknown command 'li'"],
 ])('rejects the abbreviation in %s', async (line, error) => {
   const { code, err } = await quorate(line.split(' '))
   expect([code, err]).toEqual([1, expect.stringContaining(error)])

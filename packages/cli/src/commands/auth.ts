@@ -1,7 +1,6 @@
 import type { QuorateError } from '@quorate/client'
 import {
   AuthDisable,
-  AuthDisableResponse,
   AuthEnable,
   AuthEnableResponse,
   AuthStatus,
@@ -16,7 +15,7 @@ import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { formatFields } from '../output/fields.ts'
 import { toGoStruct } from '../output/json.ts'
-import { reply } from '../output/message.ts'
+import { callAndReply, reply } from '../output/message.ts'
 import { hasReason } from '../reason.ts'
 
 export function register(program: Command): void {
@@ -50,8 +49,7 @@ function disable(auth: Command): void {
     .command('disable')
     .description('Disable authentication.')
     .action(async () => {
-      const response = await (await connect(command)).call(AuthDisable, {})
-      reply(command, AuthDisableResponse, response, { simple: () => 'Authentication Disabled\n' })
+      await callAndReply(command, AuthDisable, {}, 'Authentication Disabled\n')
       await checkIsOpen(command)
     })
   example(command, 'quorate auth disable --user root')

@@ -8,6 +8,8 @@ import { parseInteger } from '../ranges.ts'
 export function register(program: Command): void {
   const command = program
     .command('compaction')
+    // etcdctl accepts any unambiguous prefix, and etcd's maintenance guide uses this one.
+    .alias('compact')
     .description('Discard key history older than a revision.')
     .argument('<revision>', '', parseInteger)
     .option('--physical', 'wait until the old revisions are removed from storage')

@@ -3,7 +3,6 @@ import {
   MemberAdd,
   MemberAddResponse,
   MemberForget,
-  MemberForgetResponse,
   MemberList,
   MemberListResponse,
   MemberPromote,
@@ -23,7 +22,7 @@ import { example } from '../help.ts'
 import { headerFields } from '../output/entries.ts'
 import { quoted } from '../output/fields.ts'
 import { toGoStruct } from '../output/json.ts'
-import { reply } from '../output/message.ts'
+import { callAndReply, reply } from '../output/message.ts'
 import type { CommandOutput } from '../output/show.ts'
 import { renderTable } from '../output/table.ts'
 import { voterRegions, warnAboutRegions } from '../placement.ts'
@@ -51,12 +50,9 @@ export function register(program: Command): void {
     printChange(command, MemberPromoteResponse, response, `Member ${paddedId(ID)} promoted in`)
   })
   const forget = 'Declare a removed member permanently gone, so that settled writes ignore it.'
-  byId(member, 'forget', forget, async (command, ID) => {
-    const response = await (await connect(command)).call(MemberForget, { ID })
-    reply(command, MemberForgetResponse, response, {
-      simple: () => `Member ${paddedId(ID)} forgotten\n`,
-    })
-  })
+  byId(member, 'forget', forget, (command, ID) =>
+    callAndReply(command, MemberForget, { ID }, `Member ${paddedId(ID)} forgotten\n`),
+  )
 }
 
 /**

@@ -1,10 +1,5 @@
 import {
-  AuthRoleAddResponse,
-  AuthRoleDeleteResponse,
-  AuthRoleGetResponse,
-  AuthRoleGrantPermissionResponse,
-  AuthRoleListResponse,
-  AuthRoleRevokePermissionResponse,
+  type AuthRoleGetResponse,
   endOfPrefix,
   Permission,
   PermissionType,
@@ -16,13 +11,12 @@ import {
   RoleRevokePermission,
 } from '@quorate/client/rpc'
 import type { Command } from 'commander'
-import { connect } from '../connect.ts'
 import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { headerFields } from '../output/entries.ts'
 import { quoted } from '../output/fields.ts'
 import { toGoStruct } from '../output/json.ts'
-import { reply } from '../output/message.ts'
+import { callAndReply } from '../output/message.ts'
 import type { CommandOutput, Parts } from '../output/show.ts'
 import {
   type KeyRange,
@@ -47,22 +41,19 @@ function add(role: Command): void {
     .command('add')
     .description('Add a role.')
     .argument('<role>', 'name of the role')
-    .action(async (name: string) => {
-      const response = await (await connect(command)).call(RoleAdd, { name })
-      reply(command, AuthRoleAddResponse, response, { simple: () => `Role ${name} created\n` })
-    })
+    .action((name: string) => callAndReply(command, RoleAdd, { name }, `Role ${name} created\n`))
   example(command, 'quorate role add reader')
 }
 
 function remove(role: Command): void {
   const command = role
     .command('delete')
+    .alias('del')
     .description('Delete a role and revoke it from all users.')
     .argument('<role>', 'name of the role')
-    .action(async (name: string) => {
-      const response = await (await connect(command)).call(RoleDelete, { role: name })
-      reply(command, AuthRoleDeleteResponse, response, { simple: () => `Role ${name} deleted\n` })
-    })
+    .action((name: string) =>
+      callAndReply(command, RoleDelete, { role: name }, `Role ${name} deleted\n`),
+    )
   example(command, 'quorate role delete reader')
 }
 
@@ -71,10 +62,11 @@ function get(role: Command): void {
     .command('get')
     .description('Show the permissions of a role.')
     .argument('<role>', 'name of the role')
-    .action(async (name: string) => {
-      const response = await (await connect(command)).call(RoleGet, { role: name })
-      reply(command, AuthRoleGetResponse, response, roleResponse(command, name, response))
-    })
+    .action((name: string) =>
+      callAndReply(command, RoleGet, { role: name }, (response) =>
+        roleResponse(command, name, response),
+      ),
+    )
   example(command, 'quorate role get reader')
 }
 
@@ -122,18 +114,16 @@ function list(role: Command): void {
   const command = role
     .command('list')
     .description('List all roles.')
-    .action(async () => {
-      const response = await (await connect(command)).call(RoleList, {})
-      const { header, roles } = response
-      reply(command, AuthRoleListResponse, response, {
+    .action(() =>
+      callAndReply(command, RoleList, {}, ({ header, roles }) => ({
         simple: () => roles.map((name) => `${name}\n`).join(''),
         rows: () => roles.map((name) => ({ role: name })),
         fields: () => {
           const names = roles.map((name) => ` ${quoted(name)}`).join('')
           return `${headerFields(header, globalsOf(command).hex)}"Roles" :${names}\n`
         },
-      })
-    })
+      })),
+    )
   example(command, 'quorate role list')
 }
 
@@ -166,10 +156,7 @@ function grant(role: Command): void {
       const permType = PermissionType.find((item) => item === type.toUpperCase())
       if (permType === undefined) throw usageError(`invalid permission type: ${type}`)
       const perm = { permType, ...permissionRange(key, end, options) }
-      const response = await (await connect(command)).call(RoleGrantPermission, { name, perm })
-      reply(command, AuthRoleGrantPermissionResponse, response, {
-        simple: () => `Role ${name} updated\n`,
-      })
+      await callAndReply(command, RoleGrantPermission, { name, perm }, `Role ${name} updated\n`)
     },
   )
   example(command, 'quorate role grant-permission reader read --prefix flags/')
@@ -187,20 +174,11 @@ function revoke(role: Command): void {
       .argument('[endkey]', 'end of the range (exclusive)'),
   ).action(async (name: string, key: string, end: string | undefined, options: RangeOptions) => {
     const range = permissionRange(key, end, options)
-    const request = { role: name, ...range }
-    const response = await (await connect(command)).call(RoleRevokePermission, request)
     const last = Buffer.from(range.range_end ?? '').toString()
-    reply(command, AuthRoleRevokePermissionResponse, response, {
-      simple: () => {
-        const what =
-          last === ''
-            ? `key ${key}`
-            : last === '\0'
-              ? `range [${key}, <open ended>`
-              : `range [${key}, ${last})`
-        return `Permission of ${what} is revoked from role ${name}\n`
-      },
-    })
+    const upTo = last === '\0' ? '<open ended>' : `${last})`
+    const what = last === '' ? `key ${key}` : `range [${key}, ${upTo}`
+    const done = `Permission of ${what} is revoked from role ${name}\n`
+    await callAndReply(command, RoleRevokePermission, { role: name, ...range }, done)
   })
   example(command, 'quorate role revoke-permission reader --prefix flags/')
 }

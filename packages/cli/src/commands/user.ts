@@ -1,11 +1,5 @@
 import {
-  AuthUserAddResponse,
-  AuthUserChangePasswordResponse,
-  AuthUserDeleteResponse,
   AuthUserGetResponse,
-  AuthUserGrantRoleResponse,
-  AuthUserListResponse,
-  AuthUserRevokeRoleResponse,
   RoleGet,
   UserAdd,
   UserChangePassword,
@@ -19,7 +13,7 @@ import type { Command } from 'commander'
 import { connect } from '../connect.ts'
 import { example } from '../help.ts'
 import { readAll } from '../input.ts'
-import { reply } from '../output/message.ts'
+import { callAndReply, reply } from '../output/message.ts'
 import { write } from '../output/show.ts'
 import { promptSecret } from '../prompt.ts'
 import { usageError } from '../ranges.ts'
@@ -78,8 +72,7 @@ function add(user: Command): void {
             ? await newPassword(name, options.interactive)
             : argument.slice(argument.indexOf(':') + 1)))
       const request = { name, password, options: { no_password: !options.password } }
-      const response = await (await connect(command)).call(UserAdd, request)
-      reply(command, AuthUserAddResponse, response, { simple: () => `User ${name} created\n` })
+      await callAndReply(command, UserAdd, request, `User ${name} created\n`)
     })
   example(command, 'quorate user add ann')
 }
@@ -87,12 +80,10 @@ function add(user: Command): void {
 function remove(user: Command): void {
   const command = user
     .command('delete')
+    .alias('del')
     .description('Delete a user.')
     .argument('<user>')
-    .action(async (name: string) => {
-      const response = await (await connect(command)).call(UserDelete, { name })
-      reply(command, AuthUserDeleteResponse, response, { simple: () => `User ${name} deleted\n` })
-    })
+    .action((name: string) => callAndReply(command, UserDelete, { name }, `User ${name} deleted\n`))
   example(command, 'quorate user delete ann')
 }
 
@@ -124,13 +115,12 @@ function list(user: Command): void {
   const command = user
     .command('list')
     .description('List all users.')
-    .action(async () => {
-      const response = await (await connect(command)).call(UserList, {})
-      reply(command, AuthUserListResponse, response, {
-        simple: () => response.users.map((name) => `${name}\n`).join(''),
-        rows: () => response.users.map((name) => ({ user: name })),
-      })
-    })
+    .action(() =>
+      callAndReply(command, UserList, {}, ({ users }) => ({
+        simple: () => users.map((name) => `${name}\n`).join(''),
+        rows: () => users.map((name) => ({ user: name })),
+      })),
+    )
   example(command, 'quorate user list')
 }
 
@@ -142,10 +132,7 @@ function passwd(user: Command): void {
     .option('--no-interactive', 'read the password from stdin instead of prompting')
     .action(async (name: string, { interactive }: { readonly interactive: boolean }) => {
       const password = await newPassword(name, interactive)
-      const response = await (await connect(command)).call(UserChangePassword, { name, password })
-      reply(command, AuthUserChangePasswordResponse, response, {
-        simple: () => 'Password updated\n',
-      })
+      await callAndReply(command, UserChangePassword, { name, password }, 'Password updated\n')
     })
   example(command, 'quorate user passwd ann')
 }
@@ -156,12 +143,14 @@ function grantRole(user: Command): void {
     .description('Grant a role to a user.')
     .argument('<user>')
     .argument('<role>')
-    .action(async (name: string, role: string) => {
-      const response = await (await connect(command)).call(UserGrantRole, { user: name, role })
-      reply(command, AuthUserGrantRoleResponse, response, {
-        simple: () => `Role ${role} is granted to user ${name}\n`,
-      })
-    })
+    .action((name: string, role: string) =>
+      callAndReply(
+        command,
+        UserGrantRole,
+        { user: name, role },
+        `Role ${role} is granted to user ${name}\n`,
+      ),
+    )
   example(command, 'quorate user grant-role ann reader')
 }
 
@@ -171,11 +160,13 @@ function revokeRole(user: Command): void {
     .description('Revoke a role from a user.')
     .argument('<user>')
     .argument('<role>')
-    .action(async (name: string, role: string) => {
-      const response = await (await connect(command)).call(UserRevokeRole, { name, role })
-      reply(command, AuthUserRevokeRoleResponse, response, {
-        simple: () => `Role ${role} is revoked from user ${name}\n`,
-      })
-    })
+    .action((name: string, role: string) =>
+      callAndReply(
+        command,
+        UserRevokeRole,
+        { name, role },
+        `Role ${role} is revoked from user ${name}\n`,
+      ),
+    )
   example(command, 'quorate user revoke-role ann reader')
 }
