@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks'
 import { ConfirmDialog } from '../parts/dialog.tsx'
 import { Card } from '../parts/layout.tsx'
 import { Table } from '../parts/table.tsx'
+import { TextField } from '../parts/text-field.tsx'
 import { isSameRange, permissionRange, RANGES, type RangeKind, saveRole } from './change.ts'
 import { Grants } from './grants.tsx'
 import type { PartProps } from './read.ts'
@@ -122,16 +123,7 @@ function RoleForm({ session, before, onDone, onClose }: RoleFormProps) {
       }}
       onClose={onClose}
     >
-      {before === null && (
-        <label>
-          Name
-          <input
-            value={name}
-            spellcheck={false}
-            onInput={(event) => setName(event.currentTarget.value)}
-          />
-        </label>
-      )}
+      {before === null && <TextField label="Name" value={name} onChange={setName} />}
       {grants.map((grant, i) => (
         <div key={`${grant.key} ${grant.end}`} class="grant">
           <span class="mono break">{describeRange(grant)}</span>

@@ -5,6 +5,7 @@ import { rawOf } from '../keys/raw.ts'
 import { ConfirmDialog } from '../parts/dialog.tsx'
 import { Card } from '../parts/layout.tsx'
 import { Table } from '../parts/table.tsx'
+import { TextField } from '../parts/text-field.tsx'
 import { saveUser } from './change.ts'
 import { Grants } from './grants.tsx'
 import type { PartProps } from './read.ts'
@@ -108,27 +109,19 @@ function UserForm({ session, access, before, onDone, onClose }: UserFormProps) {
       onClose={onClose}
     >
       {before === null && (
-        <label>
-          Name
-          <input
-            value={name}
-            autocomplete="off"
-            spellcheck={false}
-            onInput={(event) => setName(event.currentTarget.value)}
-          />
-        </label>
+        <TextField label="Name" value={name} autocomplete="off" onChange={setName} />
       )}
-      <label>
-        {before === null
-          ? 'Password (leave empty to disable password login)'
-          : 'New password (leave empty to keep the current one)'}
-        <input
-          type="password"
-          autocomplete="new-password"
-          value={password}
-          onInput={(event) => setPassword(event.currentTarget.value)}
-        />
-      </label>
+      <TextField
+        label={
+          before === null
+            ? 'Password (leave empty to disable password login)'
+            : 'New password (leave empty to keep the current one)'
+        }
+        isPassword
+        autocomplete="new-password"
+        value={password}
+        onChange={setPassword}
+      />
       <fieldset class="checks">
         <legend>Roles</legend>
         {all.map((role) => (

@@ -5,6 +5,7 @@ import { formatBytes } from '../keys/raw.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { Card } from '../parts/layout.tsx'
 import { type Column, Table } from '../parts/table.tsx'
+import { TextField } from '../parts/text-field.tsx'
 import type { Session } from '../session.ts'
 import { leaderRtt, stateLabels } from './map.tsx'
 import type { ClusterInfo, MemberInfo } from './poll.ts'
@@ -236,14 +237,7 @@ function AddMember({ session, cluster, onDone, onClose }: AddProps) {
       }}
       onClose={onClose}
     >
-      <label>
-        Name (a–z, 0–9 and -)
-        <input
-          value={name}
-          spellcheck={false}
-          onInput={(event) => setName(event.currentTarget.value)}
-        />
-      </label>
+      <TextField label="Name (a–z, 0–9 and -)" value={name} onChange={setName} />
       <label>
         Region
         <select value={region} onChange={(event) => setRegion(event.currentTarget.value)}>

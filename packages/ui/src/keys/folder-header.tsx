@@ -19,6 +19,7 @@ import { downloadFile, fileTimestamp } from '../parts/download.ts'
 import { Icon } from '../parts/icon.tsx'
 import { Badge } from '../parts/layout.tsx'
 import { Menu } from '../parts/menu.tsx'
+import { TextField } from '../parts/text-field.tsx'
 import { hrefOf, navigate } from '../router.ts'
 import { clusterName, type Session } from '../session.ts'
 import { Heading } from './heading.tsx'
@@ -228,14 +229,7 @@ function DeleteAll({ session, raw, many, onClose }: DeleteAllProps) {
         All keys that start with <b class="mono break">{name}</b> will be deleted atomically,
         including any that were added since this count. Watchers are notified immediately.
       </p>
-      <label>
-        Type the prefix to confirm
-        <input
-          value={typed}
-          spellcheck={false}
-          onInput={(event) => setTyped(event.currentTarget.value)}
-        />
-      </label>
+      <TextField label="Type the prefix to confirm" value={typed} onChange={setTyped} />
     </ConfirmDialog>
   )
 }

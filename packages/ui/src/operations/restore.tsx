@@ -3,6 +3,7 @@ import { useEffect, useState } from 'preact/hooks'
 import { formatBytes } from '../keys/raw.ts'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
+import { TextField } from '../parts/text-field.tsx'
 import { clusterName, type Session } from '../session.ts'
 import { adminAuthorization, type Backup, type Progress, restore, takenNames } from './bucket.ts'
 
@@ -63,25 +64,16 @@ export function RestoreDialog({ session, source, onDone, onClose }: RestoreProps
         not changed, and apps keep using it until you point them to the new one.
       </p>
       {error !== null && <Failure>{error}</Failure>}
-      <label>
-        New cluster name (a–z, 0–9 and -)
-        <input
-          value={name}
-          spellcheck={false}
-          onInput={(event) => setName(event.currentTarget.value)}
-        />
-      </label>
+      <TextField label="New cluster name (a–z, 0–9 and -)" value={name} onChange={setName} />
       {isTaken && <p role="status">A cluster with this name already exists.</p>}
       {session.isProtected && (
-        <label>
-          Root password of the deployment (required to create clusters)
-          <input
-            type="password"
-            autocomplete="off"
-            value={password}
-            onInput={(event) => setPassword(event.currentTarget.value)}
-          />
-        </label>
+        <TextField
+          label="Root password of the deployment (required to create clusters)"
+          isPassword
+          autocomplete="off"
+          value={password}
+          onChange={setPassword}
+        />
       )}
       {progress !== null && <RestoreProgress {...progress} />}
     </ConfirmDialog>
