@@ -83,8 +83,9 @@ test('errors fail every check, cannot forge output, and do not prevent the clean
 })
 
 test('empty responses pass no check', async () => {
+  // The watch is rejected. After an empty response, the client would retry until its timeout.
   const { out } = await run('--json', (_, path) =>
-    /v3|members/.test(path) ? [200, {}] : undefined,
+    /v3\/(?!watch)|members/.test(path) ? [200, {}] : undefined,
   )
   const { status, checks } = JSON.parse(out) as { status: string; checks: { status: string }[] }
   expect(status).toBe('failed')
