@@ -25,11 +25,24 @@ function needsIsolation(file: string): boolean {
   return /\bvi\.(mock|doMock)\(|harness\/memory\.ts/.test(readFileSync(root + file, 'utf8'))
 }
 
+/** Matches the files whose path in the repository starts with `pattern`. */
+const under = (pattern: string) => new RegExp(root.replace(/\W/g, '\\$&') + pattern)
+
+/** The protobuf codecs. They are large, and import nothing that a test mocks. */
+const CODECS = under('(src|test)/proto/(generated/\\w+\\.js|protobuf\\.ts)')
+
 /**
- * The folders of src/ whose modules hold no state. Node loads them once per process, which halves
- * the time of the unit tests. All other modules are loaded again for each file (harness/setup.ts).
+ * The modules that hold no state: most of src/, and the simulated cluster with everything that it
+ * imports. Node loads them once per process, so they are also optimized only once. All other
+ * modules are loaded again for each file (harness/setup.ts).
  */
-const STATELESS = new RegExp(`${root.replace(/\W/g, '\\$&')}src/(?!worker|durable|testing)`)
+const STATELESS = [
+  CODECS,
+  under('src/(?!worker|durable|testing)'),
+  under('test/harness/(cluster|member|real-member|sim-member|node|disk|node-sql|loop)\\.ts'),
+  under('test/harness/(network|stream|sockets|faults|prng|trace)\\.ts'),
+  under('test/harness/(requests|call-errors|encoding|prometheus)\\.ts'),
+]
 
 const inProcess: ProjectOptions = {
   testTimeout: process.env.QUORATE_TEST_LONG ? 3_600_000 : 120_000,
@@ -74,9 +87,13 @@ export default defineConfig({
         ...inProcess,
         include: unitFiles.filter((file) => !needsIsolation(file)),
         isolate: false,
-        server: { deps: { external: [STATELESS] } },
+        server: { deps: { external: STATELESS } },
       }),
-      project('unit-isolated', { ...inProcess, include: unitFiles.filter(needsIsolation) }),
+      project('unit-isolated', {
+        ...inProcess,
+        include: unitFiles.filter(needsIsolation),
+        server: { deps: { external: [CODECS] } },
+      }),
       project('smoke', { ...withProcesses, include: [SMOKE] }),
       project('integration', { ...withProcesses, include: INTEGRATION }),
     ],
