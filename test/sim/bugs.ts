@@ -559,7 +559,7 @@ export const BUGS: readonly Bug[] = [
   },
   bug(
     'mark a rejection before the log as recorded',
-    400,
+    20,
     'member/api/dispatch.ts',
     'send(audited)',
     'send({ ...audited, recorded: true })',

@@ -182,6 +182,8 @@ export class Client {
         }
         if (code !== 0) {
           world.trace.event(world.loop.now, 'rejected', node.object, code, message)
+          // An error that the log recorded is also the result of every earlier attempt.
+          if (response.recorded) isUncertain = false
           // The edge must flag every write whose outcome is unknown.
           const mayBeApplied = sessions === null && /timed out|leader changed/.test(message)
           return next(unknown || mayBeApplied ? 'unknown' : 'not applied', message)
