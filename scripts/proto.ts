@@ -3,7 +3,7 @@ import './proto/test-codec.ts'
 import { clientMessages } from './proto/client-messages.ts'
 import { codecFiles, header } from './proto/codec.ts'
 import { parseProto, rpcsOf } from './proto/parse.ts'
-import { clientRpcs, edgeRpcs, jsonSchema, proxyRpcs } from './proto/tables.ts'
+import { clientRpcs, edgeRpcs, messageTable, proxyRpcs } from './proto/tables.ts'
 
 function emit(file: string, content: string): void {
   if (existsSync(file) && readFileSync(file, 'utf8') === content) return
@@ -28,7 +28,8 @@ emitTable('packages/client/src/generated/rpcs.ts', 'services.proto', clientRpcs(
 
 const etcd = parseProto('etcd.proto')
 const session = parseProto('session.proto')
-emitTable('src/proto/generated/etcd-schema.ts', 'etcd.proto', jsonSchema(etcd))
+const schema = messageTable(parseProto('etcd.proto', 'snapshot.proto'))
+emitTable('src/proto/generated/etcd-schema.ts', '{etcd,snapshot}.proto', schema)
 emitTable('packages/client/src/generated/messages.ts', 'etcd.proto', clientMessages(etcd))
 emitTable('packages/client/src/generated/session.ts', 'session.proto', clientMessages(session))
 

@@ -2,7 +2,7 @@
 import protobuf from 'protobufjs'
 import { enumsOf, typesOf } from './parse.ts'
 
-const SCALARS: Readonly<Record<string, string>> = {
+export const SCALARS: Readonly<Record<string, string>> = {
   bytes: 'Uint8Array',
   string: 'string',
   bool: 'boolean',

@@ -22,11 +22,14 @@ export interface RpcDefinition {
   readonly pages: string | null
 }
 
-/** Parses a file in src/proto and returns its protobuf package. Imports are not followed. */
-export function parseProto(file: string): protobuf.Namespace {
-  const source = readFileSync(join(import.meta.dirname, '../../src/proto', file), 'utf8')
-  const parsed = protobuf.parse(source, { keepCase: true, alternateCommentMode: true })
-  return parsed.root.lookup(parsed.package ?? '') as protobuf.Namespace
+/** Parses files in src/proto and returns their protobuf package. Imports are not followed. */
+export function parseProto(...files: string[]): protobuf.Namespace {
+  const root = new protobuf.Root()
+  const [name] = files.map((file) => {
+    const source = readFileSync(join(import.meta.dirname, '../../src/proto', file), 'utf8')
+    return protobuf.parse(source, root, { keepCase: true, alternateCommentMode: true }).package
+  })
+  return root.lookup(name ?? '') as protobuf.Namespace
 }
 
 export function typesOf(space: protobuf.Namespace): protobuf.Type[] {

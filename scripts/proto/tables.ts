@@ -1,6 +1,7 @@
-/** Generates the method tables and the schema of the JSON codec. */
+/** Generates the method tables and the table of etcd's messages. */
 import { inspect } from 'node:util'
-import type protobuf from 'protobufjs'
+import protobuf from 'protobufjs'
+import { SCALARS } from './client-messages.ts'
 import { enumsOf, type RpcDefinition, typesOf } from './parse.ts'
 
 /** Returns a value as a TypeScript literal on one line. */
@@ -105,7 +106,19 @@ import * as etcd from './messages.ts'
 ${constants.join('')}`
 }
 
-export function jsonSchema(space: protobuf.Namespace): string {
+/** Returns the type of a decoded message. */
+function decodedType(message: protobuf.Type): string {
+  const fields = message.fieldsArray.map((field) => {
+    const { name, type, repeated, partOf, resolvedType } = field.resolve()
+    const isMessage = resolvedType instanceof protobuf.Type
+    const item = isMessage ? `Messages['${type}']` : (SCALARS[type] ?? 'number')
+    const key = protobuf.util.camelCase(name) + (!repeated && (isMessage || partOf) ? '?' : '')
+    return `\n    readonly ${key}: ${repeated ? `readonly ${item}[]` : item}`
+  })
+  return `  ${message.name}: {${fields.join('')}\n  }`
+}
+
+export function messageTable(space: protobuf.Namespace): string {
   const messages = typesOf(space).map((message) => {
     const fields = message.fieldsArray.map(({ name, id, type, repeated, partOf }) => {
       const oneof = partOf && { oneof: partOf.name }
@@ -114,8 +127,12 @@ export function jsonSchema(space: protobuf.Namespace): string {
     return `  ${message.name}: [${fields.join('')}\n  ],`
   })
   const enums = enumsOf(space).map(({ name, values }) => [name, literal(Object.keys(values))])
-  return `/** The name of a message of etcd's API. */
-export type MessageName =${union(typesOf(space))}
+  return `/** etcd's messages, as \`decode\` in etcd/codec.ts returns them. */
+export interface Messages {
+${typesOf(space).map(decodedType).join('\n')}
+}
+
+export type MessageName = keyof Messages
 
 interface DeclaredField {
   readonly name: string

@@ -11,10 +11,10 @@ import {
 } from '../auth/index.ts'
 import { compareBytes, textOf } from '../base/bytes.ts'
 import type { MemberInfo, Membership } from '../cluster/membership.ts'
-import { writePermissions } from '../etcd/auth.ts'
+import { fromPermission } from '../etcd/auth.ts'
+import { encode } from '../etcd/codec.ts'
 import type { ClusterAlarm } from '../etcd/maintenance.ts'
 import { leaseBytes } from '../lease/index.ts'
-import { ReverseWriter } from '../proto/wire.ts'
 import type { LeaseId, LogIndex, Revision, Term } from '../types.ts'
 
 const encoder = new TextEncoder()
@@ -56,30 +56,17 @@ export function revisionBytes(main: Revision, sub = 0): Uint8Array {
 
 /** Encodes a lease as a bucket entry. The key is the lease ID and the value is a leasepb.Lease. */
 export function leaseEntry(id: LeaseId, ttl: number): readonly [Uint8Array, Uint8Array] {
-  const w = new ReverseWriter(32)
-  w.number(2, ttl)
-  w.bigint(1, id)
-  return [leaseBytes(id), w.finish()]
+  return [leaseBytes(id), encode('StoredLease', { ID: id, TTL: ttl })]
 }
 
 /** Encodes an authpb.User. Like etcd, it writes `options` even if none are set. */
 function userValue({ name, password, roles, noPassword }: User): Uint8Array {
-  const w = new ReverseWriter(128)
-  const { mark } = w
-  w.bool(1, noPassword)
-  w.submessage(4, mark)
-  for (const role of roles.toReversed()) w.stringPresent(3, role)
-  w.bytes(2, password)
-  w.string(1, name)
-  return w.finish()
+  return encode('StoredUser', { name, password, roles, options: { noPassword } })
 }
 
 /** Encodes an authpb.Role. */
 function roleValue(name: string, permissions: readonly Permission[]): Uint8Array {
-  const w = new ReverseWriter(128)
-  writePermissions(w, permissions)
-  w.string(1, name)
-  return w.finish()
+  return encode('StoredRole', { name, permissions: permissions.map(fromPermission) })
 }
 
 export interface BucketEntry {
@@ -165,10 +152,8 @@ function authState(row: AuthRow | null): BucketEntry[] {
 
 /** etcd encodes an alarm entirely in the key and leaves the value empty. */
 function alarmEntry({ member, type }: ClusterAlarm): BucketEntry {
-  const w = new ReverseWriter(32)
-  w.number(2, type)
-  w.bigint(1, member)
-  return { bucket: 'alarm', key: w.finish(), value: new Uint8Array(0) }
+  const key = encode('AlarmMember', { memberID: member, alarm: type })
+  return { bucket: 'alarm', key, value: new Uint8Array(0) }
 }
 
 function hexId(id: bigint): string {

@@ -5,7 +5,7 @@
 import { textOf } from '../base/bytes.ts'
 import { hexOf } from '../base/hex.ts'
 import { type ReadAt, Reader } from '../bbolt/index.ts'
-import { Fields } from '../etcd/fields.ts'
+import { decode } from '../etcd/codec.ts'
 import { crc32c } from '../mvcc/read/crc32c.ts'
 
 const BUCKET = new TextEncoder().encode('key')
@@ -41,7 +41,7 @@ export async function hashSnapshotKV(read: ReadAt, size: number): Promise<number
 async function keptVersions(reader: Reader, compacted: bigint): Promise<ReadonlySet<string>> {
   const [atLatest, atCompaction] = [new Map<string, string>(), new Map<string, string>()]
   for await (const { key, value } of reader.entries('key')) {
-    const name = hexOf(new Fields(value).bytes(1))
+    const name = hexOf(decode('KeyValue', value).key)
     for (const versions of mainRevision(key) > compacted ? [atLatest] : [atLatest, atCompaction])
       if (key.length === TOMBSTONE_BYTES) versions.delete(name)
       else versions.set(name, hexOf(key))

@@ -7,8 +7,8 @@ import { type AuthRow, encodeRoleRow, encodeUserRow } from '../auth/index.ts'
 import { EMPTY, textOf } from '../base/bytes.ts'
 import type { BucketEntry } from '../bbolt/index.ts'
 import { EtcdError } from '../errors.ts'
-import { decodePermission } from '../etcd/auth.ts'
-import { Fields } from '../etcd/fields.ts'
+import { toPermission } from '../etcd/auth.ts'
+import { decode } from '../etcd/codec.ts'
 import { MAX_LEASE_TTL, MAX_REQUEST_BYTES, MAX_RESTORED_REVISION } from '../limits.ts'
 import type { quorate } from '../proto/generated/member.js'
 import { fromU64 } from '../proto/int64.ts'
@@ -165,11 +165,11 @@ export function parseLease({ value }: BucketEntry): {
   readonly ttl: number
   readonly remaining: number
 } {
-  const f = decodeOrThrow(() => new Fields(value))
-  const [ttl, remaining] = [toSafeNumber(f.bigint(2)), toSafeNumber(f.bigint(3))]
+  const lease = decodeOrThrow(() => decode('StoredLease', value))
+  const [ttl, remaining] = [toSafeNumber(lease.TTL), toSafeNumber(lease.remainingTTL)]
   if (ttl > MAX_LEASE_TTL) throw new SnapshotError(`lease TTL of ${ttl} seconds is too large`)
   return {
-    id: leaseId(f.bigint(1)),
+    id: leaseId(lease.ID),
     ttl,
     remaining: remaining > 0 ? Math.min(remaining, ttl) : ttl,
   }
@@ -178,22 +178,20 @@ export function parseLease({ value }: BucketEntry): {
 /** Converts an authpb.User to an auth row. Tokens issued up to log index `since` are invalid. */
 export function parseUser({ value }: BucketEntry, since: LogIndex): AuthRow {
   checkRow('a user', value.length)
-  const f = decodeOrThrow(() => new Fields(value))
-  const noPassword = decodeOrThrow(() => new Fields(f.bytes(4))).bigint(1) !== 0n
-  const roles = f.list(3).map((role) => textOf(role))
-  return encodeUserRow({ name: f.text(1), password: f.bytes(2), roles, noPassword, since })
+  const { options, ...user } = decodeOrThrow(() => decode('StoredUser', value))
+  return encodeUserRow({ ...user, noPassword: options?.noPassword ?? false, since })
 }
 
 /** Converts an authpb.Role to an auth row. */
 export function parseRole({ value }: BucketEntry): AuthRow {
   checkRow('a role', value.length)
-  const f = decodeOrThrow(() => new Fields(value))
-  return decodeOrThrow(() => encodeRoleRow(f.text(1), f.list(2).map(decodePermission)))
+  const { name, permissions } = decodeOrThrow(() => decode('StoredRole', value))
+  return decodeOrThrow(() => encodeRoleRow(name, permissions.map(toPermission)))
 }
 
 export function parseAlarm({ key }: BucketEntry): quorate.member.IAlarm {
-  const f = decodeOrThrow(() => new Fields(key))
-  return { member: fromU64(f.uint64(1)), type: f.int32(2) }
+  const { memberID, alarm } = decodeOrThrow(() => decode('AlarmMember', key))
+  return { member: fromU64(memberID), type: alarm }
 }
 
 /** Returns the target version of a downgrade in progress, or '' if there is none. */

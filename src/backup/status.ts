@@ -1,7 +1,7 @@
 /** The information that `etcdutl snapshot status` reports about a database. */
 import { hexOf } from '../base/hex.ts'
 import { type ReadAt, Reader } from '../bbolt/index.ts'
-import { Fields } from '../etcd/fields.ts'
+import { decode } from '../etcd/codec.ts'
 import { crc32c } from '../mvcc/read/crc32c.ts'
 
 export interface SnapshotStatus {
@@ -32,7 +32,7 @@ export async function readSnapshotStatus(read: ReadAt, size: number): Promise<Sn
         version = decoder.decode(value)
       if (bucket !== 'key') continue
       revision = new DataView(key.buffer, key.byteOffset).getBigUint64(0)
-      const name = hexOf(new Fields(value).bytes(1))
+      const name = hexOf(decode('KeyValue', value).key)
       if (key.length === TOMBSTONE_BYTES) keys.delete(name)
       else keys.add(name)
     }

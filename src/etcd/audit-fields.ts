@@ -1,7 +1,10 @@
 /** Extracts the fields of an audit log line from a request. methods.ts assigns the extractors. */
+
+import { EMPTY, textOf } from '../base/bytes.ts'
 import { decodeListChange } from '../cluster/list-wire.ts'
-import { decodeMemberAdd, decodeMemberChange } from './cluster.ts'
-import { Fields } from './fields.ts'
+import { quorate } from '../proto/generated/member.js'
+import { decodeMessage } from '../proto/wire.ts'
+import { decode } from './codec.ts'
 import { AlarmAction, AlarmType, decodeAlarm } from './maintenance.ts'
 
 export type AuditFields = Readonly<Record<string, string>>
@@ -13,54 +16,54 @@ export function noFields(): AuditFields {
   return {}
 }
 
-/**
- * Returns an extractor that logs a message's first string fields under `names`, omitting empty
- * ones.
- */
-function stringFields(...names: readonly string[]): AuditExtractor {
-  return (message) => {
-    const fields = new Fields(message)
-    return Object.fromEntries(
-      names.map((name, i) => [name, fields.text(i + 1)]).filter(([, text]) => text !== ''),
-    )
-  }
+/** Omits the fields that are empty. */
+function nonEmpty(fields: AuditFields): AuditFields {
+  return Object.fromEntries(Object.entries(fields).filter(([, text]) => text !== ''))
 }
 
-export const nameField = stringFields('name')
-export const roleField = stringFields('role')
-export const userRoleFields = stringFields('name', 'role')
-export const revocationFields = stringFields('role', 'key', 'range_end')
+// These three also read the other Auth requests that start with the same fields.
+export const nameField: AuditExtractor = (m) => nonEmpty(decode('AuthUserDeleteRequest', m))
+export const roleField: AuditExtractor = (m) => nonEmpty(decode('AuthRoleDeleteRequest', m))
+export const userRoleFields: AuditExtractor = (m) =>
+  nonEmpty(decode('AuthUserRevokeRoleRequest', m))
 
-/** Returns an extractor that logs a message's first field, an unsigned integer, under `name`. */
-export function numberField(name: string, radix = 10): AuditExtractor {
-  return (message) => ({ [name]: new Fields(message).uint64(1).toString(radix) })
+export function revocationFields(message: Uint8Array): AuditFields {
+  const { role, key, rangeEnd } = decode('AuthRoleRevokePermissionRequest', message)
+  return nonEmpty({ role, key: textOf(key), range_end: textOf(rangeEnd) })
+}
+
+export function formatFields(message: Uint8Array): AuditFields {
+  return { format: String(decodeMessage(quorate.member.FormatChange, message).format) }
+}
+
+export function moveLeaderFields(message: Uint8Array): AuditFields {
+  return { target: decode('MoveLeaderRequest', message).targetID.toString(16) }
+}
+
+export function lifetimeFields(message: Uint8Array): AuditFields {
+  return { lifetime_ms: String(decode('SetCacheLifetimeRequest', message).lifetimeMs ?? 0) }
 }
 
 export function compactionFields(message: Uint8Array): AuditFields {
-  return { revision: String(new Fields(message).bigint(1)) }
+  return { revision: String(decode('CompactionRequest', message).revision) }
 }
 
 export function permissionFields(message: Uint8Array): AuditFields {
-  const fields = new Fields(message)
-  const permission = new Fields(fields.bytes(2))
-  const type = ['READ', 'WRITE', 'READWRITE'][permission.int32(1)] ?? String(permission.int32(1))
-  const rangeEnd = permission.text(3)
-  return {
-    role: fields.text(1),
-    type,
-    key: permission.text(2),
-    ...(rangeEnd ? { range_end: rangeEnd } : {}),
-  }
+  const { name: role, perm } = decode('AuthRoleGrantPermissionRequest', message)
+  const { permType, key, rangeEnd } = perm ?? decode('Permission', EMPTY)
+  const type = ['READ', 'WRITE', 'READWRITE'][permType] ?? String(permType)
+  return { role, type, key: textOf(key), ...nonEmpty({ range_end: textOf(rangeEnd) }) }
 }
 
 export function memberAddFields(message: Uint8Array): AuditFields {
-  const { peerURLs, learner } = decodeMemberAdd(message)
-  return { peer_urls: peerURLs.join(' '), ...(learner ? { learner: 'true' } : {}) }
+  const { peerURLs, isLearner } = decode('MemberAddRequest', message)
+  return { peer_urls: peerURLs.join(' '), ...(isLearner ? { learner: 'true' } : {}) }
 }
 
+/** Also reads the requests that have only a member's ID. */
 export function memberFields(message: Uint8Array): AuditFields {
-  const { id, peerURLs } = decodeMemberChange(message)
-  return { of: id.toString(16), ...(peerURLs.length > 0 ? { peer_urls: peerURLs.join(' ') } : {}) }
+  const { ID, peerURLs } = decode('MemberUpdateRequest', message)
+  return { of: ID.toString(16), ...(peerURLs.length > 0 ? { peer_urls: peerURLs.join(' ') } : {}) }
 }
 
 /**

@@ -15,7 +15,6 @@ import { ReverseWriter } from '../proto/wire.ts'
 import {
   type ClusterId,
   type LeaseId,
-  type LogIndex,
   type MemberId,
   NO_LEASE,
   type Revision,
@@ -155,7 +154,7 @@ export function encodeTxnResponse(h: Header, response: TxnResponse): Uint8Array 
 }
 
 /** Encodes a response that has only a header. */
-export function encodeHeader(h: Header): Uint8Array {
+function encodeHeader(h: Header): Uint8Array {
   const w = new ReverseWriter(64)
   writeHeader(w, h)
   return w.finish()
@@ -187,28 +186,7 @@ export function encodeLeaseKeepAliveResponse(h: Header, id: LeaseId, ttl: number
   return encodeLease(h, id, ttl)
 }
 
-export interface LeaseTimeToLiveResponse {
-  readonly id: LeaseId
-  /** The remaining seconds, or -1 if the lease does not exist. */
-  readonly ttl: number
-  readonly grantedTtl: number
-  readonly keys: readonly Uint8Array[]
-}
-
-export function encodeLeaseTimeToLiveResponse(
-  h: Header,
-  response: LeaseTimeToLiveResponse,
-): Uint8Array {
-  const w = new ReverseWriter()
-  for (let i = response.keys.length - 1; i >= 0; i--)
-    w.bytesPresent(5, response.keys[i] as Uint8Array)
-  w.number(4, response.grantedTtl)
-  w.number(3, response.ttl)
-  w.bigint(2, response.id)
-  writeHeader(w, h)
-  return w.finish()
-}
-
+/** Avoids an object per lease, because there may be hundreds of thousands. */
 export function encodeLeaseLeasesResponse(h: Header, ids: readonly LeaseId[]): Uint8Array {
   const w = new ReverseWriter(96 + ids.length * 13)
   for (let i = ids.length - 1; i >= 0; i--) {
@@ -216,91 +194,6 @@ export function encodeLeaseLeasesResponse(h: Header, ids: readonly LeaseId[]): U
     w.bigint(1, ids[i] ?? NO_LEASE)
     w.submessage(2, mark)
   }
-  writeHeader(w, h)
-  return w.finish()
-}
-
-export interface StatusResponse {
-  readonly version: string
-  readonly dbSize: number
-  readonly leader: MemberId
-  readonly raftIndex: LogIndex
-  readonly raftTerm: Term
-  readonly raftAppliedIndex: LogIndex
-  readonly errors: readonly string[]
-  readonly dbSizeInUse: number
-  readonly isLearner: boolean
-  readonly storageVersion: string
-  readonly dbSizeQuota: number
-  /** The target version of a downgrade in progress, or null if there is none. */
-  readonly downgradeTarget: string | null
-}
-
-export function encodeStatusResponse(h: Header, response: StatusResponse): Uint8Array {
-  const w = new ReverseWriter()
-  const mark = w.mark
-  if (response.downgradeTarget !== null) {
-    w.string(2, response.downgradeTarget)
-    w.bool(1, true)
-  }
-  w.submessage(13, mark)
-  w.number(12, response.dbSizeQuota)
-  w.string(11, response.storageVersion)
-  w.bool(10, response.isLearner)
-  w.number(9, response.dbSizeInUse)
-  for (let i = response.errors.length - 1; i >= 0; i--)
-    w.stringPresent(8, response.errors[i] as string)
-  w.number(7, response.raftAppliedIndex)
-  w.number(6, response.raftTerm)
-  w.number(5, response.raftIndex)
-  w.bigint(4, response.leader)
-  w.number(3, response.dbSize)
-  w.string(2, response.version)
-  writeHeader(w, h)
-  return w.finish()
-}
-
-export interface HashKVResponse {
-  /** An unsigned 32-bit integer. */
-  readonly hash: number
-  /** −1 if the store has never been compacted. */
-  readonly compactRevision: Revision
-  readonly hashRevision: Revision
-}
-
-export function encodeHashKVResponse(h: Header, response: HashKVResponse): Uint8Array {
-  const w = new ReverseWriter(96)
-  w.number(4, response.hashRevision)
-  w.number(3, response.compactRevision)
-  w.number(2, response.hash >>> 0)
-  writeHeader(w, h)
-  return w.finish()
-}
-
-/** A member as reported by etcd's Cluster service. */
-export interface EtcdMember {
-  readonly id: MemberId
-  readonly name: string
-  readonly peerUrls: readonly string[]
-  readonly clientUrls: readonly string[]
-  readonly isLearner: boolean
-}
-
-/** Writes a Member as field `field`. */
-export function writeMember(w: ReverseWriter, field: number, m: EtcdMember): void {
-  const mark = w.mark
-  w.bool(5, m.isLearner)
-  for (let k = m.clientUrls.length - 1; k >= 0; k--) w.stringPresent(4, m.clientUrls[k] as string)
-  for (let k = m.peerUrls.length - 1; k >= 0; k--) w.stringPresent(3, m.peerUrls[k] as string)
-  w.string(2, m.name)
-  w.bigint(1, m.id)
-  w.submessage(field, mark)
-}
-
-/** Pass a header with revision 0, because etcd omits the revision from this response. */
-export function encodeMemberListResponse(h: Header, members: readonly EtcdMember[]): Uint8Array {
-  const w = new ReverseWriter(512)
-  for (let i = members.length - 1; i >= 0; i--) writeMember(w, 2, members[i] as EtcdMember)
   writeHeader(w, h)
   return w.finish()
 }

@@ -9,7 +9,7 @@ import type {
   RequestOp,
   TxnRequest,
 } from '../../src/mvcc/model/types.ts'
-import { clusterId, leaseId, logIndex, memberId, revision, term } from '../../src/types.ts'
+import { clusterId, leaseId, memberId, revision, term } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
 import { etcd } from './generated/etcd.js'
 
@@ -407,88 +407,25 @@ describe('responses', () => {
 
   it('the generated code decodes our other responses', () => {
     fc.assert(
-      fc.property(
-        header,
-        lease,
-        nat,
-        fc.array(lease),
-        fc.array(bytes),
-        fc.array(fc.string()),
-        (h, id, n, ids, keys, words) => {
-          const check = (read: unknown, want: Record<string, unknown>) =>
-            expect(withoutDefaults(strings(plain(read)))).toEqual(
-              withoutDefaults(strings({ header: plain(h), ...(plain(want) as object) })),
-            )
-          check(etcd.CompactionResponse.decode(convert.encodeCompactionResponse(h)), {})
-          check(etcd.LeaseRevokeResponse.decode(convert.encodeLeaseRevokeResponse(h)), {})
-          check(etcd.LeaseGrantResponse.decode(convert.encodeLeaseGrantResponse(h, id, n)), {
-            ID: id,
-            TTL: n,
-          })
-          check(
-            etcd.LeaseKeepAliveResponse.decode(convert.encodeLeaseKeepAliveResponse(h, id, n)),
-            { ID: id, TTL: n },
+      fc.property(header, lease, nat, fc.array(lease), (h, id, n, ids) => {
+        const check = (read: unknown, want: Record<string, unknown>) =>
+          expect(withoutDefaults(strings(plain(read)))).toEqual(
+            withoutDefaults(strings({ header: plain(h), ...(plain(want) as object) })),
           )
-          check(etcd.LeaseLeasesResponse.decode(convert.encodeLeaseLeasesResponse(h, ids)), {
-            leases: ids.map((ID) => ({ ID })),
-          })
-          const time = { id, ttl: -1, grantedTtl: n, keys }
-          check(
-            etcd.LeaseTimeToLiveResponse.decode(convert.encodeLeaseTimeToLiveResponse(h, time)),
-            {
-              ID: id,
-              TTL: -1,
-              grantedTTL: n,
-              keys,
-            },
-          )
-          const hash = { hash: n >>> 0, compactRevision: revision(-1), hashRevision: revision(n) }
-          check(etcd.HashKVResponse.decode(convert.encodeHashKVResponse(h, hash)), hash)
-          const member = {
-            id: h.memberId,
-            name: 'm1',
-            peerUrls: words,
-            clientUrls: words,
-            isLearner: true,
-          }
-          check(etcd.MemberListResponse.decode(convert.encodeMemberListResponse(h, [member])), {
-            members: [
-              { ID: h.memberId, name: 'm1', peerURLs: words, clientURLs: words, isLearner: true },
-            ],
-          })
-          const status = {
-            version: '3.7.3',
-            dbSize: n,
-            leader: h.memberId,
-            raftIndex: logIndex(n),
-            raftTerm: h.raftTerm,
-            raftAppliedIndex: logIndex(n),
-            errors: words,
-            dbSizeInUse: n,
-            isLearner: true,
-            storageVersion: '3.7.0',
-            dbSizeQuota: n,
-          }
-          check(
-            etcd.StatusResponse.decode(
-              convert.encodeStatusResponse(h, { ...status, downgradeTarget: null }),
-            ),
-            {
-              ...status,
-              downgradeInfo: {},
-            },
-          )
-          check(
-            etcd.StatusResponse.decode(
-              convert.encodeStatusResponse(h, { ...status, downgradeTarget: '3.6.0' }),
-            ),
-            {
-              ...status,
-              downgradeInfo: { enabled: true, targetVersion: '3.6.0' },
-            },
-          )
-        },
-      ),
+        check(etcd.CompactionResponse.decode(convert.encodeCompactionResponse(h)), {})
+        check(etcd.LeaseRevokeResponse.decode(convert.encodeLeaseRevokeResponse(h)), {})
+        check(etcd.LeaseGrantResponse.decode(convert.encodeLeaseGrantResponse(h, id, n)), {
+          ID: id,
+          TTL: n,
+        })
+        check(etcd.LeaseKeepAliveResponse.decode(convert.encodeLeaseKeepAliveResponse(h, id, n)), {
+          ID: id,
+          TTL: n,
+        })
+        check(etcd.LeaseLeasesResponse.decode(convert.encodeLeaseLeasesResponse(h, ids)), {
+          leases: ids.map((ID) => ({ ID })),
+        })
+      }),
       { numRuns: 50 },
     )
   })

@@ -10,6 +10,7 @@ import * as proxySession from '../../packages/grpc/src/generated/session.js'
 import { parseProto, typesOf } from '../../scripts/proto/parse.ts'
 import { parseVersion } from '../../src/backup/parse.ts'
 import { Code, type EtcdError } from '../../src/errors.ts'
+import * as codec from '../../src/etcd/codec.ts'
 import { RPCS } from '../../src/etcd/generated/rpcs.ts'
 import { decodeOrigin, originAt } from '../../src/mvcc/tables/origin.ts'
 import { decodeRecords, findRecord, recordToVersion } from '../../src/mvcc/tables/record.ts'
@@ -70,6 +71,10 @@ test.each([
   ['storage', storage.quorate.storage],
 ] as const)('the generated decoders for %s.proto', (schema, types) => {
   expectAllIgnored(schema, (name) => (types as unknown as Generated)[name]?.decode)
+})
+
+test("the server's table-driven decoder", () => {
+  expectAllIgnored('etcd', (name) => (bytes) => codec.decode(name as MessageName, bytes))
 })
 
 test('the JSON writer, also after the validation of an encoded request', () => {
@@ -142,13 +147,8 @@ test('the readers of stored versions', () => {
 
 /** The message that each decoder in src/etcd reads, unless it is the request of the same name. */
 const MESSAGE_OF: Readonly<Record<string, string>> = {
-  AuthName: 'AuthUserGetRequest',
   CachedCopy: 'RangeRequest',
-  ChangePassword: 'AuthUserChangePasswordRequest',
-  Header: 'PutResponse',
-  MemberChange: 'MemberUpdateRequest',
-  Token: 'AuthenticateResponse',
-  UserAdd: 'AuthUserAddRequest',
+  WatchRequest: 'WatchRequest',
 }
 const AUTH_OPS = {
   USER_ADD: 'AuthUserAddRequest',
@@ -168,19 +168,11 @@ describe('the decoders in src/etcd', async () => {
   const { decodeAuthOp, ...exported } = Object.assign({}, ...modules)
   const names = Object.keys(exported).flatMap((name) => /^decode(.+)/.exec(name)?.[1] ?? [])
 
-  /** Decodes the messages that a decoder passes on in their encoded form. */
-  function readable(value: unknown, key: string): unknown {
-    if (key === 'wire') return decode(clientMessages.KeyValue, value as Uint8Array)
-    if (/^header$/i.test(key)) return decode(clientMessages.ResponseHeader, value as Uint8Array)
-    if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value
-    return Object.fromEntries(Object.entries(value).map(([k, item]) => [k, readable(item, k)]))
-  }
-
   test.each(names)('decode%s', (name) => {
-    const message = MESSAGE_OF[name] ?? (SCHEMAS.etcd.get(name) ? name : `${name}Request`)
+    const message = MESSAGE_OF[name] ?? `${name}Request`
     expectIgnored('etcd', message, (bytes) => {
       try {
-        return readable(exported[`decode${name}`](bytes), name)
+        return exported[`decode${name}`](bytes)
       } catch (error) {
         // Some decoders also validate the values.
         if ((error as EtcdError).code === Code.InvalidArgument) return String(error)

@@ -6,14 +6,8 @@ import { invariant } from '../../base/invariant.ts'
 import { LoginRateLimiter } from '../../base/rate-limiter.ts'
 import { isDefaultPrefix } from '../../cluster/names.ts'
 import { Errors } from '../../errors.ts'
-import {
-  decodeAuthName,
-  decodeAuthOp,
-  encodeAuthResponse,
-  encodeAuthStatusResponse,
-  encodeNamesResponse,
-  encodeRoleGetResponse,
-} from '../../etcd/auth.ts'
+import { decodeAuthOp, fromPermission } from '../../etcd/auth.ts'
+import { decode, encode } from '../../etcd/codec.ts'
 import { MAX_USER_NAME_BYTES, USER_LOGIN_BURST, USER_LOGINS_PER_SECOND } from '../../limits.ts'
 import type { Clock, Random } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
@@ -103,20 +97,21 @@ export class AuthCalls {
         return () => {
           const { access, store } = this.#replica
           access.identify(call)
-          return encodeAuthStatusResponse(
-            this.#context.header(),
-            store.auth.enabled,
-            store.auth.revision,
-          )
+          const { enabled, revision: authRevision } = store.auth
+          return encode('AuthStatusResponse', {
+            header: this.#context.header(),
+            enabled,
+            authRevision,
+          })
         }
       case Method.USER_GET:
-        return () => this.#userGet(decodeAuthName(body), call)
+        return () => this.#userGet(decode('AuthUserGetRequest', body).name, call)
       case Method.ROLE_GET:
-        return () => this.#roleGet(decodeAuthName(body), call)
+        return () => this.#roleGet(decode('AuthRoleGetRequest', body).role, call)
       case Method.USER_LIST:
-        return () => this.#listNames(call, () => this.#replica.store.auth.users())
+        return () => this.#userList(call)
       case Method.ROLE_LIST:
-        return () => this.#listNames(call, () => this.#replica.store.auth.roles())
+        return () => this.#roleList(call)
       case Method.AUTH_ADMIT:
         return () => {
           this.#replica.access.requireRoot(call)
@@ -174,7 +169,7 @@ export class AuthCalls {
     if (admin !== AuthResult.Ok && name !== principal.user) throwIfDenied(admin)
     const user = store.auth.user(name)
     if (user === null) throw Errors.userNotFound()
-    return encodeNamesResponse(this.#context.header(), user.roles)
+    return encode('AuthUserGetResponse', { header: this.#context.header(), roles: user.roles })
   }
 
   #roleGet(name: string, call: Credentials): Uint8Array {
@@ -184,12 +179,20 @@ export class AuthCalls {
     if (admin !== AuthResult.Ok && !store.auth.hasRole(principal.user, name)) throwIfDenied(admin)
     const permissions = store.auth.role(name)
     if (permissions === null) throw Errors.roleNotFound()
-    return encodeRoleGetResponse(this.#context.header(), permissions)
+    const perm = permissions.map(fromPermission)
+    return encode('AuthRoleGetResponse', { header: this.#context.header(), perm })
   }
 
-  #listNames(call: Credentials, names: () => readonly string[]): Uint8Array {
+  #userList(call: Credentials): Uint8Array {
     this.#replica.access.requireRoot(call)
-    return encodeNamesResponse(this.#context.header(), names())
+    const users = this.#replica.store.auth.users()
+    return encode('AuthUserListResponse', { header: this.#context.header(), users })
+  }
+
+  #roleList(call: Credentials): Uint8Array {
+    this.#replica.access.requireRoot(call)
+    const roles = this.#replica.store.auth.roles()
+    return encode('AuthRoleListResponse', { header: this.#context.header(), roles })
   }
 
   #authRecord(name: string, { authRequired }: AuthCaller): Uint8Array {
@@ -201,7 +204,7 @@ export class AuthCalls {
     const user = auth.enabled ? auth.user(name) : null
     return quorate.member.AuthRecord.encode({
       revision: auth.revision,
-      response: encodeAuthResponse(this.#context.header(), null),
+      response: encode('AuthenticateResponse', { header: this.#context.header() }),
       cluster: this.#replica.key,
       decoy: auth.user(ROOT)?.password ?? EMPTY,
       ...(user === null ? {} : { password: user.password, noPassword: user.noPassword }),

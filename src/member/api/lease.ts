@@ -3,6 +3,7 @@
 import { EMPTY } from '../../base/bytes.ts'
 import { assertNever } from '../../base/invariant.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
+import { encode } from '../../etcd/codec.ts'
 import * as convert from '../../etcd/convert.ts'
 import type { MethodOf } from '../../etcd/methods.ts'
 import { MAX_LEASE_TTL, MIN_LEASE_TTL } from '../../limits.ts'
@@ -170,21 +171,14 @@ export class LeaseCalls {
   #timeToLive(request: convert.LeaseTimeToLiveRequest, call: IncomingCall, reply: Reply): void {
     const { store } = this.#replica
     const { id } = request
-    const buildResponse = ({ ttl: grantedTtl, remaining, index }: LeaseResponse): CallResponse => {
+    const buildResponse = ({ ttl: grantedTTL, remaining, index }: LeaseResponse): CallResponse => {
       if (request.keys) this.#replica.access.requireLeases(call, [id], 'read')
+      const header = this.#context.header()
       const keys: Uint8Array[] = []
       const lease = store.lease(id)
       // A lease that was granted after the leader responded is a different lease with the same ID.
-      if (grantedTtl === 0 || lease === null || lease.index > index) {
-        return {
-          body: convert.encodeLeaseTimeToLiveResponse(this.#context.header(), {
-            id,
-            ttl: -1,
-            grantedTtl: 0,
-            keys,
-          }),
-        }
-      }
+      if (grantedTTL === 0 || lease === null || lease.index > index)
+        return { body: encode('LeaseTimeToLiveResponse', { header, ID: id, TTL: -1 }) }
       let bytes = 0
       for (const key of request.keys ? store.leaseKeys(id) : []) {
         keys.push(key)
@@ -192,15 +186,8 @@ export class LeaseCalls {
         this.#checkSize(bytes)
       }
       // Truncate to whole seconds, as etcd does. Zero or less means expired but not yet revoked.
-      const ttl = Math.trunc(remaining / 1000)
-      return {
-        body: convert.encodeLeaseTimeToLiveResponse(this.#context.header(), {
-          id,
-          ttl,
-          grantedTtl,
-          keys,
-        }),
-      }
+      const TTL = Math.trunc(remaining / 1000)
+      return { body: encode('LeaseTimeToLiveResponse', { header, ID: id, TTL, grantedTTL, keys }) }
     }
     const withKeys = (lease: LeaseResponse): CallResponse | null => {
       if (store.pendingJob === null) return buildResponse(lease)

@@ -6,6 +6,7 @@
 import { EMPTY } from '../../base/bytes.ts'
 import { assertNever, invariant } from '../../base/invariant.ts'
 import { Errors } from '../../errors.ts'
+import { decode, encode } from '../../etcd/codec.ts'
 import {
   AlarmAction,
   AlarmType,
@@ -13,16 +14,12 @@ import {
   DowngradeAction,
   decodeAlarm,
   decodeDowngrade,
-  decodeMoveLeader,
-  encodeAlarmResponse,
-  encodeDowngradeResponse,
-  encodeHashResponse,
 } from '../../etcd/maintenance.ts'
 import type { MethodOf } from '../../etcd/methods.ts'
 import { MAX_ALARMS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { decodeMessage } from '../../proto/wire.ts'
-import { revision } from '../../types.ts'
+import { memberId, revision } from '../../types.ts'
 import { ETCD_CLUSTER_VERSION } from '../../version.ts'
 import { FlagsResult } from '../apply/flags.ts'
 import type { Replica } from '../replica/replica.ts'
@@ -65,7 +62,7 @@ export class Maintenance {
         return
       case Method.MOVE_LEADER:
         this.#replica.transfers.add({
-          to: decodeMoveLeader(body),
+          to: memberId(decode('MoveLeaderRequest', body).targetID),
           done: () => reply({}),
           fail: (e) => reply(errorResponse(e)),
           deadline: this.#context.deadline(call),
@@ -79,13 +76,21 @@ export class Maintenance {
   /** Builds the response to an applied change of the flags. */
   buildResponse(request: EntryRequest, result: number): CallResponse {
     if (request.kind === 'raiseFormat') return {}
-    const header = this.#context.header()
-    if (request.kind === 'downgrade')
-      return { body: encodeDowngradeResponse(header, CLUSTER_VERSION) }
+    if (request.kind === 'downgrade') return this.#downgradeResponse()
     invariant(request.kind === 'alarm', 'expected an alarm or downgrade request')
     const alarms: ClusterAlarm[] =
       result === FlagsResult.Done ? [{ member: request.member, type: request.alarm }] : []
-    return { body: encodeAlarmResponse(header, alarms) }
+    return this.#alarmResponse(alarms)
+  }
+
+  #alarmResponse(list: readonly ClusterAlarm[]): CallResponse {
+    const alarms = list.map(({ member, type }) => ({ memberID: member, alarm: type }))
+    return { body: encode('AlarmResponse', { header: this.#context.header(), alarms }) }
+  }
+
+  #downgradeResponse(): CallResponse {
+    const header = this.#context.header()
+    return { body: encode('DowngradeResponse', { header, version: CLUSTER_VERSION }) }
   }
 
   #alarm(call: Call, body: Uint8Array, reply: Reply): void {
@@ -105,7 +110,7 @@ export class Maintenance {
         action !== AlarmAction.Get
           ? []
           : alarms.filter((a) => alarm === AlarmType.None || a.type === alarm)
-      reply({ body: encodeAlarmResponse(this.#context.header(), matching) })
+      reply(this.#alarmResponse(matching))
     })
   }
 
@@ -124,7 +129,7 @@ export class Maintenance {
     const target = action === DowngradeAction.Cancel ? '' : parseTargetVersion(version)
     this.#context.read(call, true, reply, () => {
       const isDowngrading = this.#replica.flags.downgrade !== null
-      const response = { body: encodeDowngradeResponse(this.#context.header(), CLUSTER_VERSION) }
+      const response = this.#downgradeResponse()
       if (action === DowngradeAction.Cancel) {
         if (isDowngrading) this.#context.write(call, Method.DOWNGRADE, body, reply)
         else reply(response)
@@ -158,10 +163,10 @@ export class Maintenance {
   #hash(reply: Reply): void {
     this.#context.requireState()
     this.#replica.hashes.enqueue(revision(0), {
-      done: ({ hash, headerRevision }) =>
-        reply({
-          body: encodeHashResponse({ ...this.#context.header(), revision: headerRevision }, hash),
-        }),
+      done: ({ hash, headerRevision }) => {
+        const header = { ...this.#context.header(), revision: headerRevision }
+        reply({ body: encode('HashResponse', { header, hash: hash >>> 0 }) })
+      },
       fail: (error) => reply(errorResponse(error)),
       working: reply.working,
     })

@@ -7,12 +7,8 @@ import { addedObjectName, hexId } from '../../cluster/names.ts'
 import { jurisdictionError } from '../../cluster/regions.ts'
 import { firstReplicaId, replicaName } from '../../cluster/replicas.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
-import {
-  decodeMemberAdd,
-  decodeMemberChange,
-  encodeMemberChangeResponse,
-} from '../../etcd/cluster.ts'
-import type { EtcdMember, Header } from '../../etcd/convert.ts'
+import { decode, encode, type Messages } from '../../etcd/codec.ts'
+import type { Header } from '../../etcd/convert.ts'
 import type { MethodOf } from '../../etcd/methods.ts'
 import { MAX_LEARNERS, MEMBER_CHANGE_BYTES } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
@@ -29,12 +25,12 @@ const Method = quorate.member.Method
 /**
  * Converts a member to etcd's representation, in which a joining member has no name or client URLs.
  */
-export function toEtcdMember(m: MemberInfo): EtcdMember {
+export function toEtcdMember(m: MemberInfo): Messages['Member'] {
   return {
-    id: m.id,
+    ID: m.id,
     name: m.joining ? '' : (m.label ?? m.name),
-    peerUrls: m.peerURLs,
-    clientUrls: m.joining ? [] : m.clientURLs,
+    peerURLs: m.peerURLs,
+    clientURLs: m.joining ? [] : m.clientURLs,
     isLearner: m.learner,
   }
 }
@@ -61,10 +57,11 @@ export function changeMembers(
   const change = parseMemberChange(replica, method, body, id)
   const respond = (): void => {
     const members = replica.membership.members.map(toEtcdMember)
-    const added = change.kind === 'add' ? addedMember(replica.membership, change.member, id) : null
-    reply({
-      body: encodeMemberChangeResponse({ ...header, raftTerm: replica.term }, members, added),
-    })
+    const response = { header: { ...header, raftTerm: replica.term }, members }
+    if (change.kind === 'add') {
+      const member = addedMember(replica.membership, change.member, id)
+      reply({ body: encode('MemberAddResponse', { ...response, member }) })
+    } else reply({ body: encode('MemberUpdateResponse', response) })
   }
   const done = (error: EtcdError | null, unknown: boolean): void => {
     if (error === null) respond()
@@ -81,12 +78,12 @@ function addedMember(
   { members, removed }: Membership,
   proposed: MemberInfo,
   request: RequestId,
-): EtcdMember {
+): Messages['Member'] {
   const derived = deriveMemberId(request)
   const isDerived =
     !proposed.replica || removed.includes(derived) || members.some(({ id }) => id === derived)
   const id = isDerived ? derived : memberId(firstReplicaId(proposed.region))
-  return { ...toEtcdMember(proposed), id, name: '', clientUrls: [] }
+  return { ...toEtcdMember(proposed), ID: id, name: '', clientURLs: [] }
 }
 
 function parseMemberChange(
@@ -96,7 +93,9 @@ function parseMemberChange(
   request: RequestId,
 ): MemberChange {
   if (method === Method.MEMBER_ADD) return parseAddition(replica, body, request)
-  const { id, peerURLs } = decodeMemberChange(body)
+  // The three other changes have the same request and response, except for the URLs.
+  const { ID, peerURLs } = decode('MemberUpdateRequest', body)
+  const id = memberId(ID)
   switch (method) {
     case Method.MEMBER_PROMOTE:
       return { kind: 'promote', id }
@@ -112,7 +111,7 @@ function parseAddition(
   body: Uint8Array,
   request: RequestId,
 ): MemberChange {
-  const { peerURLs: urls, learner } = decodeMemberAdd(body)
+  const { peerURLs: urls, isLearner: learner } = decode('MemberAddRequest', body)
   const randomId = deriveMemberId(request)
   // A self-hosted member is added by its URLs alone, and publishes its name after it joins.
   const { name, region, peerURLs } = selfHosted.enabled

@@ -2,6 +2,7 @@
 import { Code, Errors, type EtcdError } from '../../errors.ts'
 import { type CachedCopy, decodeCachedCopy, withCacheStatus } from '../../etcd/cache.ts'
 import { accountOf } from '../../etcd/call-owner.ts'
+import { encode } from '../../etcd/codec.ts'
 import * as convert from '../../etcd/convert.ts'
 import { decodeHistory, encodeHistoryResponse } from '../../etcd/history.ts'
 import { MIN_REVISION_WAIT_MS, PAGE_BYTES, SHORT_PAGE_BYTES } from '../../limits.ts'
@@ -287,8 +288,11 @@ export class ReadCalls {
   hash(at: Revision, reply: Reply): void {
     this.#context.requireState()
     this.#replica.hashes.enqueue(at, {
-      done: (h) =>
-        reply({ body: convert.encodeHashKVResponse(this.#context.header(h.headerRevision), h) }),
+      done: ({ headerRevision, hash, compactRevision, hashRevision }) => {
+        const header = this.#context.header(headerRevision)
+        const response = { header, hash: hash >>> 0, compactRevision, hashRevision }
+        reply({ body: encode('HashKVResponse', response) })
+      },
       fail: (error) => reply(errorResponse(error)),
       working: reply.working,
     })

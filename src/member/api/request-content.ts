@@ -6,7 +6,7 @@
  */
 import type { AuthOp } from '../../auth/types.ts'
 import { encodeListChange } from '../../cluster/list-wire.ts'
-import { decodeMemberAdd, decodeMemberChange, type MemberCall } from '../../etcd/cluster.ts'
+import { decode } from '../../etcd/codec.ts'
 import type { RangeRequest, RequestOp } from '../../mvcc/model/types.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { decodeIfWrite, type EntryRequest } from '../storage/log-entry.ts'
@@ -17,21 +17,21 @@ const { Method } = quorate.member
 /** Returns the request's values regardless of how they were encoded, or null for a read. */
 export function requestContent(method: quorate.member.Method, body: Uint8Array): Content {
   switch (method) {
-    case Method.MEMBER_ADD:
-      return memberContent(decodeMemberAdd(body))
+    case Method.MEMBER_ADD: {
+      const { peerURLs, isLearner } = decode('MemberAddRequest', body)
+      return [0n, peerURLs, isLearner]
+    }
     case Method.MEMBER_PROMOTE:
     case Method.MEMBER_UPDATE:
-    case Method.MEMBER_REMOVE:
-      return memberContent(decodeMemberChange(body))
+    case Method.MEMBER_REMOVE: {
+      const { ID, peerURLs } = decode('MemberUpdateRequest', body)
+      return [ID, peerURLs, false]
+    }
     default: {
       const request = decodeIfWrite(method, body)
       return request === null ? null : writeContent(request)
     }
   }
-}
-
-function memberContent({ id, peerURLs, learner }: MemberCall): Content {
-  return [id, peerURLs, learner]
 }
 
 function writeContent(request: EntryRequest): Content {

@@ -3,12 +3,9 @@
 import { assertNever } from '../../base/invariant.ts'
 import type { MemberInfo } from '../../cluster/membership.ts'
 import { Errors } from '../../errors.ts'
+import { encode } from '../../etcd/codec.ts'
 import type { MethodOf } from '../../etcd/methods.ts'
-import {
-  encodeCacheLifetimeResponse,
-  encodeMemberForgetResponse,
-  settleWaitMs,
-} from '../../etcd/settle.ts'
+import { settleWaitMs } from '../../etcd/settle.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../../proto/int64.ts'
 import { decodeMessage } from '../../proto/wire.ts'
@@ -70,7 +67,7 @@ export class SettleCalls {
     if (!('member' in request)) return this.#lifetime()
     // Forgetting is idempotent, and also succeeds if the member has confirmed in the meantime.
     return this.#replica.membership.removed.includes(request.member)
-      ? { body: encodeMemberForgetResponse(this.#context.header()) }
+      ? { body: encode('MemberForgetResponse', { header: this.#context.header() }) }
       : errorResponse(Errors.memberNotRemoved())
   }
 
@@ -128,7 +125,8 @@ export class SettleCalls {
   #lifetime(): CallResponse {
     const { cacheLifetimeMs, settleLifetimeMs, lifetimeVersion } = this.#replica.flags.settlement
     return {
-      body: encodeCacheLifetimeResponse(this.#context.header(), {
+      body: encode('CacheLifetimeResponse', {
+        header: this.#context.header(),
         lifetimeMs: cacheLifetimeMs,
         waitMs: settleWaitMs(settleLifetimeMs),
         version: lifetimeVersion,

@@ -3,6 +3,7 @@ import { textOf } from '../../base/bytes.ts'
 import { assertNever } from '../../base/invariant.ts'
 import { memberAddresses } from '../../cluster/membership.ts'
 import { Code, Errors } from '../../errors.ts'
+import { encode } from '../../etcd/codec.ts'
 import * as convert from '../../etcd/convert.ts'
 import { AlarmType, alarmTypeName } from '../../etcd/maintenance.ts'
 import type { MethodOf } from '../../etcd/methods.ts'
@@ -91,7 +92,8 @@ export class StatusCalls {
       ({ member, type }) => `memberID:${member} alarm:${alarmTypeName(type)}`,
     )
     if (safeMode.isActive) errors.push(safeMode.error(true).message)
-    return convert.encodeStatusResponse(this.#context.header(), {
+    return encode('StatusResponse', {
+      header: this.#context.header(),
       version: ETCD_VERSION,
       dbSize: size,
       leader: likelyLeader,
@@ -104,7 +106,7 @@ export class StatusCalls {
       isLearner,
       storageVersion: ETCD_STORAGE_VERSION,
       dbSizeQuota: quota.bytes,
-      downgradeTarget: flags.downgrade,
+      downgradeInfo: { enabled: flags.downgrade !== null, targetVersion: flags.downgrade },
     })
   }
 
@@ -131,7 +133,8 @@ export class StatusCalls {
 
   #memberList(): Uint8Array {
     const members = this.#replica.membership.members.map(toEtcdMember)
-    return convert.encodeMemberListResponse(this.#context.header(revision(0)), members)
+    // etcd omits the revision from this response.
+    return encode('MemberListResponse', { header: this.#context.header(revision(0)), members })
   }
 
   /** Runs one of the checks behind /health, /livez and /readyz. The names are etcd's. */

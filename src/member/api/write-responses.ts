@@ -3,7 +3,7 @@
 import type { AuthResult } from '../../auth/index.ts'
 import { MEMBERS_OWNER } from '../../base/accounts.ts'
 import { Code, Errors, type EtcdError } from '../../errors.ts'
-import { encodeAuthResponse } from '../../etcd/auth.ts'
+import { encode } from '../../etcd/codec.ts'
 import type { Header } from '../../etcd/convert.ts'
 import * as convert from '../../etcd/convert.ts'
 import { encodeRollbackResponse } from '../../etcd/history.ts'
@@ -212,7 +212,8 @@ export function encodeResponse(header: Header, response: WriteResponse | null): 
     case 'leaseRevoke':
       return convert.encodeLeaseRevokeResponse(header)
     case 'auth':
-      return encodeAuthResponse(header, response.token)
+      // The responses to the other auth writes have only the header.
+      return encode('AuthenticateResponse', { header, token: response.token })
     default:
       return convert.encodeCompactionResponse(header)
   }

@@ -9,7 +9,7 @@
  * former cluster, and those removed before CONFIG_FORMAT, are listed only in the identity row.
  */
 import { contactInfo, type MemberInfo } from '../../cluster/membership.ts'
-import { encodeMemberForget } from '../../etcd/settle.ts'
+import { encode } from '../../etcd/codec.ts'
 import { ELECTION_TICKS, PIPELINE_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
@@ -188,7 +188,7 @@ export class RemovalNotices {
     this.#host.writes.addInternal(
       internalWrite(this.#ports.random, {
         method: quorate.member.Method.CONFIRM_REMOVAL,
-        body: encodeMemberForget(member),
+        body: encode('MemberForgetRequest', { ID: member }),
         request: { kind: 'confirmRemoval', member },
         deadline: this.#ports.clock.now() + PROPOSAL_TIMEOUT_MS,
         reply: () => this.#confirming.delete(member),

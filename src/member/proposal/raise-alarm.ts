@@ -1,6 +1,7 @@
 /** Alarms that a member raises on its own initiative, for itself or for another member. */
 
-import { AlarmAction, type AlarmRequest, encodeAlarm } from '../../etcd/maintenance.ts'
+import { encode } from '../../etcd/codec.ts'
+import { AlarmAction, type AlarmRequest } from '../../etcd/maintenance.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
@@ -19,7 +20,7 @@ export function raiseAlarm(
   const alarm: AlarmRequest = { kind: 'alarm', action: AlarmAction.Activate, member, alarm: type }
   const write = internalWrite(random, {
     method: quorate.member.Method.ALARM,
-    body: encodeAlarm(alarm),
+    body: encode('AlarmRequest', { ...alarm, memberID: member }),
     request: alarm,
     deadline: clock.now() + PROPOSAL_TIMEOUT_MS,
     reply,

@@ -9,6 +9,7 @@ import { invariant } from '../../base/invariant.ts'
 import type { ListChange } from '../../cluster/list.ts'
 import { decodeListChange } from '../../cluster/list-wire.ts'
 import { decodeAuthOp } from '../../etcd/auth.ts'
+import { decode } from '../../etcd/codec.ts'
 import {
   decodeCompaction,
   decodeDeleteRange,
@@ -24,7 +25,7 @@ import {
   decodeAlarm,
   decodeDowngrade,
 } from '../../etcd/maintenance.ts'
-import { decodeMemberForget, decodeSetCacheLifetime } from '../../etcd/settle.ts'
+import { decodeSetCacheLifetime } from '../../etcd/settle.ts'
 import { requestIdOf } from '../../mvcc/model/keys.ts'
 import type { Stamp, WriteRequest } from '../../mvcc/model/types.ts'
 import { quorate } from '../../proto/generated/member.js'
@@ -35,6 +36,7 @@ import {
   type LogIndex,
   logIndex,
   type MemberId,
+  memberId,
   type RequestId,
 } from '../../types.ts'
 import { CONFIG_FORMAT } from '../../version.ts'
@@ -279,9 +281,9 @@ export function decodeIfWrite(method: Method, body: Uint8Array): EntryRequest | 
       return { kind: 'shortenSettleWait', lifetimeVersion: toNumber(lifetimeVersion) }
     }
     case Method.MEMBER_FORGET:
-      return { kind: 'forgetMember', member: decodeMemberForget(body) }
+      return { kind: 'forgetMember', member: memberId(decode('MemberForgetRequest', body).ID) }
     case Method.CONFIRM_REMOVAL:
-      return { kind: 'confirmRemoval', member: decodeMemberForget(body) }
+      return { kind: 'confirmRemoval', member: memberId(decode('MemberForgetRequest', body).ID) }
     default: {
       const op = decodeAuthOp(method, body)
       return op === null ? null : { kind: 'auth', op }

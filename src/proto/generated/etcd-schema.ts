@@ -1,132 +1,584 @@
-// Generated from src/proto/etcd.proto by `npm run proto`. Do not edit.
-/** The name of a message of etcd's API. */
-export type MessageName =
-  | 'KeyValue'
-  | 'ResponseHeader'
-  | 'RangeRequest'
-  | 'CachedCopy'
-  | 'CacheStatus'
-  | 'RangeResponse'
-  | 'RangeStreamResponse'
-  | 'PutRequest'
-  | 'PutResponse'
-  | 'DeleteRangeRequest'
-  | 'DeleteRangeResponse'
-  | 'RequestOp'
-  | 'ResponseOp'
-  | 'Compare'
-  | 'TxnRequest'
-  | 'TxnResponse'
-  | 'CompactionRequest'
-  | 'CompactionResponse'
-  | 'Event'
-  | 'WatchRequest'
-  | 'WatchCreateRequest'
-  | 'WatchCancelRequest'
-  | 'WatchProgressRequest'
-  | 'WatchResponse'
-  | 'HistoryRequest'
-  | 'RevisionChanges'
-  | 'HistoryResponse'
-  | 'RollbackRequest'
-  | 'RollbackResponse'
-  | 'LeaseGrantRequest'
-  | 'LeaseGrantResponse'
-  | 'LeaseRevokeRequest'
-  | 'LeaseRevokeResponse'
-  | 'LeaseKeepAliveRequest'
-  | 'LeaseKeepAliveResponse'
-  | 'LeaseTimeToLiveRequest'
-  | 'LeaseTimeToLiveResponse'
-  | 'LeaseLeasesRequest'
-  | 'LeaseStatus'
-  | 'LeaseLeasesResponse'
-  | 'Member'
-  | 'MemberAddRequest'
-  | 'MemberAddResponse'
-  | 'MemberRemoveRequest'
-  | 'MemberRemoveResponse'
-  | 'MemberUpdateRequest'
-  | 'MemberUpdateResponse'
-  | 'MemberListRequest'
-  | 'MemberListResponse'
-  | 'MemberPromoteRequest'
-  | 'MemberPromoteResponse'
-  | 'HashRequest'
-  | 'HashKVRequest'
-  | 'HashKVResponse'
-  | 'HashResponse'
-  | 'SnapshotRequest'
-  | 'SnapshotResponse'
-  | 'DefragmentRequest'
-  | 'DefragmentResponse'
-  | 'MoveLeaderRequest'
-  | 'MoveLeaderResponse'
-  | 'AlarmRequest'
-  | 'AlarmMember'
-  | 'AlarmResponse'
-  | 'DowngradeRequest'
-  | 'DowngradeResponse'
-  | 'StatusRequest'
-  | 'StatusResponse'
-  | 'DowngradeInfo'
-  | 'UserAddOptions'
-  | 'Permission'
-  | 'AuthEnableRequest'
-  | 'AuthDisableRequest'
-  | 'AuthStatusRequest'
-  | 'AuthenticateRequest'
-  | 'AuthUserAddRequest'
-  | 'AuthUserGetRequest'
-  | 'AuthUserDeleteRequest'
-  | 'AuthUserChangePasswordRequest'
-  | 'AuthUserGrantRoleRequest'
-  | 'AuthUserRevokeRoleRequest'
-  | 'AuthRoleAddRequest'
-  | 'AuthRoleGetRequest'
-  | 'AuthUserListRequest'
-  | 'AuthRoleListRequest'
-  | 'AuthRoleDeleteRequest'
-  | 'AuthRoleGrantPermissionRequest'
-  | 'AuthRoleRevokePermissionRequest'
-  | 'AuthEnableResponse'
-  | 'AuthDisableResponse'
-  | 'AuthStatusResponse'
-  | 'AuthenticateResponse'
-  | 'AuthUserAddResponse'
-  | 'AuthUserGetResponse'
-  | 'AuthUserDeleteResponse'
-  | 'AuthUserChangePasswordResponse'
-  | 'AuthUserGrantRoleResponse'
-  | 'AuthUserRevokeRoleResponse'
-  | 'AuthRoleAddResponse'
-  | 'AuthRoleGetResponse'
-  | 'AuthRoleListResponse'
-  | 'AuthUserListResponse'
-  | 'AuthRoleDeleteResponse'
-  | 'AuthRoleGrantPermissionResponse'
-  | 'AuthRoleRevokePermissionResponse'
-  | 'LockRequest'
-  | 'LockResponse'
-  | 'UnlockRequest'
-  | 'UnlockResponse'
-  | 'SettleRequest'
-  | 'SettleMember'
-  | 'SettleResponse'
-  | 'GetCacheLifetimeRequest'
-  | 'SetCacheLifetimeRequest'
-  | 'CacheLifetimeResponse'
-  | 'MemberForgetRequest'
-  | 'MemberForgetResponse'
-  | 'CampaignRequest'
-  | 'CampaignResponse'
-  | 'LeaderKey'
-  | 'LeaderRequest'
-  | 'LeaderResponse'
-  | 'ResignRequest'
-  | 'ResignResponse'
-  | 'ProclaimRequest'
-  | 'ProclaimResponse'
+// Generated from src/proto/{etcd,snapshot}.proto by `npm run proto`. Do not edit.
+/** etcd's messages, as `decode` in etcd/codec.ts returns them. */
+export interface Messages {
+  KeyValue: {
+    readonly key: Uint8Array
+    readonly createRevision: bigint
+    readonly modRevision: bigint
+    readonly version: bigint
+    readonly value: Uint8Array
+    readonly lease: bigint
+  }
+  ResponseHeader: {
+    readonly clusterId: bigint
+    readonly memberId: bigint
+    readonly revision: bigint
+    readonly raftTerm: bigint
+  }
+  RangeRequest: {
+    readonly key: Uint8Array
+    readonly rangeEnd: Uint8Array
+    readonly limit: bigint
+    readonly revision: bigint
+    readonly sortOrder: number
+    readonly sortTarget: number
+    readonly serializable: boolean
+    readonly keysOnly: boolean
+    readonly countOnly: boolean
+    readonly minModRevision: bigint
+    readonly maxModRevision: bigint
+    readonly minCreateRevision: bigint
+    readonly maxCreateRevision: bigint
+    readonly quorateCache?: Messages['CachedCopy']
+  }
+  CachedCopy: {
+    readonly clusterId: bigint
+    readonly revision: bigint
+    readonly count: bigint
+  }
+  CacheStatus: {
+    readonly lifetimeMs: bigint
+    readonly unchanged: boolean
+  }
+  RangeResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly kvs: readonly Messages['KeyValue'][]
+    readonly more: boolean
+    readonly count: bigint
+    readonly quorateCache?: Messages['CacheStatus']
+  }
+  RangeStreamResponse: {
+    readonly rangeResponse?: Messages['RangeResponse']
+  }
+  PutRequest: {
+    readonly key: Uint8Array
+    readonly value: Uint8Array
+    readonly lease: bigint
+    readonly prevKv: boolean
+    readonly ignoreValue: boolean
+    readonly ignoreLease: boolean
+    readonly quorateMessage: string
+  }
+  PutResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly prevKv?: Messages['KeyValue']
+  }
+  DeleteRangeRequest: {
+    readonly key: Uint8Array
+    readonly rangeEnd: Uint8Array
+    readonly prevKv: boolean
+    readonly quorateMessage: string
+  }
+  DeleteRangeResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly deleted: bigint
+    readonly prevKvs: readonly Messages['KeyValue'][]
+  }
+  RequestOp: {
+    readonly requestRange?: Messages['RangeRequest']
+    readonly requestPut?: Messages['PutRequest']
+    readonly requestDeleteRange?: Messages['DeleteRangeRequest']
+    readonly requestTxn?: Messages['TxnRequest']
+  }
+  ResponseOp: {
+    readonly responseRange?: Messages['RangeResponse']
+    readonly responsePut?: Messages['PutResponse']
+    readonly responseDeleteRange?: Messages['DeleteRangeResponse']
+    readonly responseTxn?: Messages['TxnResponse']
+  }
+  Compare: {
+    readonly result: number
+    readonly target: number
+    readonly key: Uint8Array
+    readonly version?: bigint
+    readonly createRevision?: bigint
+    readonly modRevision?: bigint
+    readonly value?: Uint8Array
+    readonly lease?: bigint
+    readonly rangeEnd: Uint8Array
+  }
+  TxnRequest: {
+    readonly compare: readonly Messages['Compare'][]
+    readonly success: readonly Messages['RequestOp'][]
+    readonly failure: readonly Messages['RequestOp'][]
+    readonly quorateMessage: string
+  }
+  TxnResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly succeeded: boolean
+    readonly responses: readonly Messages['ResponseOp'][]
+  }
+  CompactionRequest: {
+    readonly revision: bigint
+    readonly physical: boolean
+  }
+  CompactionResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  Event: {
+    readonly type: number
+    readonly kv?: Messages['KeyValue']
+    readonly prevKv?: Messages['KeyValue']
+  }
+  WatchRequest: {
+    readonly createRequest?: Messages['WatchCreateRequest']
+    readonly cancelRequest?: Messages['WatchCancelRequest']
+    readonly progressRequest?: Messages['WatchProgressRequest']
+  }
+  WatchCreateRequest: {
+    readonly key: Uint8Array
+    readonly rangeEnd: Uint8Array
+    readonly startRevision: bigint
+    readonly progressNotify: boolean
+    readonly filters: readonly number[]
+    readonly prevKv: boolean
+    readonly watchId: bigint
+    readonly fragment: boolean
+  }
+  WatchCancelRequest: {
+    readonly watchId: bigint
+  }
+  WatchProgressRequest: {
+  }
+  WatchResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly watchId: bigint
+    readonly created: boolean
+    readonly canceled: boolean
+    readonly compactRevision: bigint
+    readonly cancelReason: string
+    readonly fragment: boolean
+    readonly events: readonly Messages['Event'][]
+  }
+  HistoryRequest: {
+    readonly key: Uint8Array
+    readonly rangeEnd: Uint8Array
+    readonly maxRevision: bigint
+    readonly limit: bigint
+    readonly keysOnly: boolean
+  }
+  RevisionChanges: {
+    readonly revision: bigint
+    readonly time: bigint
+    readonly user: string
+    readonly message: string
+    readonly cause: number
+    readonly restoredRevision: bigint
+    readonly events: readonly Messages['Event'][]
+    readonly truncated: boolean
+  }
+  HistoryResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly revisions: readonly Messages['RevisionChanges'][]
+    readonly nextRevision: bigint
+    readonly compactRevision: bigint
+  }
+  RollbackRequest: {
+    readonly key: Uint8Array
+    readonly rangeEnd: Uint8Array
+    readonly revision: bigint
+    readonly message: string
+    readonly dryRun: boolean
+    readonly ifUnchangedSince: bigint
+  }
+  RollbackResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly changed: boolean
+    readonly events: readonly Messages['Event'][]
+    readonly skipped: readonly Uint8Array[]
+  }
+  LeaseGrantRequest: {
+    readonly TTL: bigint
+    readonly ID: bigint
+  }
+  LeaseGrantResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly ID: bigint
+    readonly TTL: bigint
+    readonly error: string
+  }
+  LeaseRevokeRequest: {
+    readonly ID: bigint
+  }
+  LeaseRevokeResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  LeaseKeepAliveRequest: {
+    readonly ID: bigint
+  }
+  LeaseKeepAliveResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly ID: bigint
+    readonly TTL: bigint
+  }
+  LeaseTimeToLiveRequest: {
+    readonly ID: bigint
+    readonly keys: boolean
+  }
+  LeaseTimeToLiveResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly ID: bigint
+    readonly TTL: bigint
+    readonly grantedTTL: bigint
+    readonly keys: readonly Uint8Array[]
+  }
+  LeaseLeasesRequest: {
+  }
+  LeaseStatus: {
+    readonly ID: bigint
+  }
+  LeaseLeasesResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly leases: readonly Messages['LeaseStatus'][]
+  }
+  Member: {
+    readonly ID: bigint
+    readonly name: string
+    readonly peerURLs: readonly string[]
+    readonly clientURLs: readonly string[]
+    readonly isLearner: boolean
+  }
+  MemberAddRequest: {
+    readonly peerURLs: readonly string[]
+    readonly isLearner: boolean
+  }
+  MemberAddResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly member?: Messages['Member']
+    readonly members: readonly Messages['Member'][]
+  }
+  MemberRemoveRequest: {
+    readonly ID: bigint
+  }
+  MemberRemoveResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly members: readonly Messages['Member'][]
+  }
+  MemberUpdateRequest: {
+    readonly ID: bigint
+    readonly peerURLs: readonly string[]
+  }
+  MemberUpdateResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly members: readonly Messages['Member'][]
+  }
+  MemberListRequest: {
+    readonly linearizable: boolean
+  }
+  MemberListResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly members: readonly Messages['Member'][]
+  }
+  MemberPromoteRequest: {
+    readonly ID: bigint
+  }
+  MemberPromoteResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly members: readonly Messages['Member'][]
+  }
+  HashRequest: {
+  }
+  HashKVRequest: {
+    readonly revision: bigint
+  }
+  HashKVResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly hash: number
+    readonly compactRevision: bigint
+    readonly hashRevision: bigint
+  }
+  HashResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly hash: number
+  }
+  SnapshotRequest: {
+  }
+  SnapshotResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly remainingBytes: bigint
+    readonly blob: Uint8Array
+    readonly version: string
+  }
+  DefragmentRequest: {
+  }
+  DefragmentResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  MoveLeaderRequest: {
+    readonly targetID: bigint
+  }
+  MoveLeaderResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  AlarmRequest: {
+    readonly action: number
+    readonly memberID: bigint
+    readonly alarm: number
+  }
+  AlarmMember: {
+    readonly memberID: bigint
+    readonly alarm: number
+  }
+  AlarmResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly alarms: readonly Messages['AlarmMember'][]
+  }
+  DowngradeRequest: {
+    readonly action: number
+    readonly version: string
+  }
+  DowngradeResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly version: string
+  }
+  StatusRequest: {
+  }
+  StatusResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly version: string
+    readonly dbSize: bigint
+    readonly leader: bigint
+    readonly raftIndex: bigint
+    readonly raftTerm: bigint
+    readonly raftAppliedIndex: bigint
+    readonly errors: readonly string[]
+    readonly dbSizeInUse: bigint
+    readonly isLearner: boolean
+    readonly storageVersion: string
+    readonly dbSizeQuota: bigint
+    readonly downgradeInfo?: Messages['DowngradeInfo']
+  }
+  DowngradeInfo: {
+    readonly enabled: boolean
+    readonly targetVersion: string
+  }
+  UserAddOptions: {
+    readonly noPassword: boolean
+  }
+  Permission: {
+    readonly permType: number
+    readonly key: Uint8Array
+    readonly rangeEnd: Uint8Array
+  }
+  AuthEnableRequest: {
+  }
+  AuthDisableRequest: {
+  }
+  AuthStatusRequest: {
+  }
+  AuthenticateRequest: {
+    readonly name: string
+    readonly password: string
+  }
+  AuthUserAddRequest: {
+    readonly name: string
+    readonly password: string
+    readonly options?: Messages['UserAddOptions']
+    readonly hashedPassword: string
+  }
+  AuthUserGetRequest: {
+    readonly name: string
+  }
+  AuthUserDeleteRequest: {
+    readonly name: string
+  }
+  AuthUserChangePasswordRequest: {
+    readonly name: string
+    readonly password: string
+    readonly hashedPassword: string
+  }
+  AuthUserGrantRoleRequest: {
+    readonly user: string
+    readonly role: string
+  }
+  AuthUserRevokeRoleRequest: {
+    readonly name: string
+    readonly role: string
+  }
+  AuthRoleAddRequest: {
+    readonly name: string
+  }
+  AuthRoleGetRequest: {
+    readonly role: string
+  }
+  AuthUserListRequest: {
+  }
+  AuthRoleListRequest: {
+  }
+  AuthRoleDeleteRequest: {
+    readonly role: string
+  }
+  AuthRoleGrantPermissionRequest: {
+    readonly name: string
+    readonly perm?: Messages['Permission']
+  }
+  AuthRoleRevokePermissionRequest: {
+    readonly role: string
+    readonly key: Uint8Array
+    readonly rangeEnd: Uint8Array
+  }
+  AuthEnableResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  AuthDisableResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  AuthStatusResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly enabled: boolean
+    readonly authRevision: bigint
+  }
+  AuthenticateResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly token: string
+  }
+  AuthUserAddResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  AuthUserGetResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly roles: readonly string[]
+  }
+  AuthUserDeleteResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  AuthUserChangePasswordResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  AuthUserGrantRoleResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  AuthUserRevokeRoleResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  AuthRoleAddResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  AuthRoleGetResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly perm: readonly Messages['Permission'][]
+  }
+  AuthRoleListResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly roles: readonly string[]
+  }
+  AuthUserListResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly users: readonly string[]
+  }
+  AuthRoleDeleteResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  AuthRoleGrantPermissionResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  AuthRoleRevokePermissionResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  LockRequest: {
+    readonly name: Uint8Array
+    readonly lease: bigint
+  }
+  LockResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly key: Uint8Array
+  }
+  UnlockRequest: {
+    readonly key: Uint8Array
+  }
+  UnlockResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  SettleRequest: {
+    readonly revision: bigint
+    readonly clusterId: bigint
+    readonly timeoutMs: number
+    readonly allowPartial: boolean
+  }
+  SettleMember: {
+    readonly ID: bigint
+    readonly name: string
+    readonly region: string
+    readonly reached: boolean
+    readonly removed: boolean
+  }
+  SettleResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly complete: boolean
+    readonly waitMs: number
+    readonly members: readonly Messages['SettleMember'][]
+    readonly problem: string
+  }
+  GetCacheLifetimeRequest: {
+  }
+  SetCacheLifetimeRequest: {
+    readonly lifetimeMs?: number
+  }
+  CacheLifetimeResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly lifetimeMs: number
+    readonly waitMs: number
+    readonly version: bigint
+  }
+  MemberForgetRequest: {
+    readonly ID: bigint
+  }
+  MemberForgetResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  CampaignRequest: {
+    readonly name: Uint8Array
+    readonly lease: bigint
+    readonly value: Uint8Array
+  }
+  CampaignResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly leader?: Messages['LeaderKey']
+  }
+  LeaderKey: {
+    readonly name: Uint8Array
+    readonly key: Uint8Array
+    readonly rev: bigint
+    readonly lease: bigint
+  }
+  LeaderRequest: {
+    readonly name: Uint8Array
+  }
+  LeaderResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly kv?: Messages['KeyValue']
+  }
+  ResignRequest: {
+    readonly leader?: Messages['LeaderKey']
+  }
+  ResignResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  ProclaimRequest: {
+    readonly leader?: Messages['LeaderKey']
+    readonly value: Uint8Array
+  }
+  ProclaimResponse: {
+    readonly header?: Messages['ResponseHeader']
+  }
+  StoredLease: {
+    readonly ID: bigint
+    readonly TTL: bigint
+    readonly remainingTTL: bigint
+  }
+  StoredUser: {
+    readonly name: string
+    readonly password: Uint8Array
+    readonly roles: readonly string[]
+    readonly options?: Messages['UserAddOptions']
+  }
+  StoredRole: {
+    readonly name: string
+    readonly permissions: readonly Messages['Permission'][]
+  }
+}
+
+export type MessageName = keyof Messages
 
 interface DeclaredField {
   readonly name: string
@@ -696,6 +1148,21 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
   ],
   ProclaimResponse: [
     { name: 'header', number: 1, type: 'ResponseHeader' },
+  ],
+  StoredLease: [
+    { name: 'ID', number: 1, type: 'int64' },
+    { name: 'TTL', number: 2, type: 'int64' },
+    { name: 'remainingTTL', number: 3, type: 'int64' },
+  ],
+  StoredUser: [
+    { name: 'name', number: 1, type: 'string' },
+    { name: 'password', number: 2, type: 'bytes' },
+    { name: 'roles', number: 3, type: 'string', repeated: true },
+    { name: 'options', number: 4, type: 'UserAddOptions' },
+  ],
+  StoredRole: [
+    { name: 'name', number: 1, type: 'string' },
+    { name: 'permissions', number: 2, type: 'Permission', repeated: true },
   ],
 }
 

@@ -1,6 +1,6 @@
 /**
- * Describes the messages in etcd.proto for the JSON codec. Each description is built from the
- * generated table on first use.
+ * Describes etcd's messages for the JSON codec and for etcd/codec.ts. Each description is built
+ * from the generated table on first use.
  */
 import { ENUMS, MESSAGES, type MessageName } from '../generated/etcd-schema.ts'
 
@@ -21,7 +21,7 @@ export type Kind = (typeof Kind)[keyof typeof Kind]
 export interface Field {
   /** The name in etcd.proto, which responses use. */
   readonly name: string
-  /** The lowerCamelCase name, which requests may also use. */
+  /** The lowerCamelCase name, which requests may also use. `decode` and `encode` use only this. */
   readonly jsonName: string
   readonly number: number
   readonly kind: Kind

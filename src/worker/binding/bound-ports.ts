@@ -4,8 +4,9 @@
  * they reach a member.
  */
 
-import { compareBytes, concat } from '../../base/bytes.ts'
+import { compareBytes } from '../../base/bytes.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
+import { decode, encode } from '../../etcd/codec.ts'
 import { decodeHistory, decodeRollback } from '../../etcd/history.ts'
 import { hasFlag } from '../../etcd/methods.ts'
 import {
@@ -17,12 +18,11 @@ import {
   decodeRange,
   decodeTxn,
 } from '../../etcd/requests.ts'
-import { encodeLeaseRevokeRequest } from '../../etcd/requests-write.ts'
 import { decodeWatchRequest } from '../../etcd/watch.ts'
 import type { RequestOp } from '../../mvcc/model/types.ts'
 import { unframe } from '../../proto/frames.ts'
 import { quorate } from '../../proto/generated/member.js'
-import { BYTES, decodeMessage, VARINT, WireReader } from '../../proto/wire.ts'
+import { decodeMessage } from '../../proto/wire.ts'
 import { type LeaseId, NO_LEASE } from '../../types.ts'
 import type { CallOptions, EdgePorts } from '../context/context.ts'
 import {
@@ -105,40 +105,23 @@ async function callWithinPrefix(
   leases.delete(NO_LEASE)
   const { requestId: _id, clientAssignedId: _assigned, retry: _retry, ...lookup } = call
   const checked = (response: CallResponse): CallResponse => {
-    for (const key of decodeLeaseKeys(response.body ?? ONE_KEY))
+    for (const key of decode('LeaseTimeToLiveResponse', response.body ?? ONE_KEY).keys)
       checker.checkRange({ key, rangeEnd: ONE_KEY })
     return response
   }
   const deadline = Date.now() + call.timeoutMs
   // Look up the leases one at a time, because each response may be large.
   for (const id of leases) {
-    const response = checked(await client.call({ ...lookup, ...leaseKeysCall(id) }))
+    const body = encode('LeaseTimeToLiveRequest', { ID: id, keys: true })
+    const response = checked(
+      await client.call({ ...lookup, method: Method.LEASE_TIME_TO_LIVE, body }),
+    )
     if (response.code) return response
     if (Date.now() >= deadline) throw Errors.timeout()
   }
   const response = await client.call(call)
   // The lease may have gained keys since the lookup.
   return call.method === Method.LEASE_TIME_TO_LIVE ? checked(response) : response
-}
-
-/** Returns the call that lists the keys of a lease. */
-function leaseKeysCall(id: LeaseId): Pick<ClientCall, 'method' | 'body'> {
-  // Both requests have the ID in their first field.
-  const lease = encodeLeaseRevokeRequest({ kind: 'leaseRevoke', id })
-  const keys = Uint8Array.of((2 << 3) | VARINT, 1)
-  return { method: Method.LEASE_TIME_TO_LIVE, body: concat([lease, keys]) }
-}
-
-/** Returns the keys in an encoded LeaseTimeToLiveResponse. */
-function decodeLeaseKeys(response: Uint8Array): Uint8Array[] {
-  const keys: Uint8Array[] = []
-  const reader = new WireReader(response)
-  while (!reader.done) {
-    const tag = reader.tag()
-    if (tag === ((5 << 3) | BYTES)) keys.push(reader.bytes())
-    else reader.skip(tag & 7)
-  }
-  return keys
 }
 
 /** Checks that requests only access keys with a given prefix. */

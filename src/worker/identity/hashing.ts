@@ -4,7 +4,7 @@ import { base64, bytesOfBase64 } from '../../base/base64.ts'
 import { hexOf } from '../../base/hex.ts'
 import { NetworkRateLimiter } from '../../base/rate-limiter.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
-import * as messages from '../../etcd/auth.ts'
+import { decode, encode } from '../../etcd/codec.ts'
 import { checkProposalSize } from '../../etcd/rpcs.ts'
 import {
   MAX_BCRYPT_COST,
@@ -31,20 +31,20 @@ function checkHashRate(network: string | null): void {
 /** Throws an EtcdError if the new user could never log in, or the password cannot be hashed. */
 export function checkUserAdd(message: Uint8Array): void {
   checkProposalSize(message)
-  const { name, password, noPassword } = messages.decodeUserAdd(message)
+  const { name, password, options } = decode('AuthUserAddRequest', message)
   if (new TextEncoder().encode(name).length > MAX_USER_NAME_BYTES) {
     throw new EtcdError(
       Code.InvalidArgument,
       `quorate: the user name exceeds ${MAX_USER_NAME_BYTES} bytes`,
     )
   }
-  if (!noPassword) checkPasswordLength(password)
+  if (!options?.noPassword) checkPasswordLength(password)
 }
 
 /** Throws an EtcdError if the new password or hash could never be used to log in. */
 export function checkChangePassword(message: Uint8Array): void {
   checkProposalSize(message)
-  const { password, hashed } = messages.decodeChangePassword(message)
+  const { password, hashedPassword: hashed } = decode('AuthUserChangePasswordRequest', message)
   checkPasswordLength(password)
   if (password === '' && hashed.length > MAX_HASH_CHARS) {
     const detail = `the password hash exceeds ${MAX_HASH_CHARS} characters`
@@ -86,14 +86,11 @@ export async function hashUserAdd(
   env: PasswordEnv,
   requestId: Uint8Array | null,
 ): Promise<Uint8Array> {
-  const { name, password, noPassword } = messages.decodeUserAdd(message)
-  if (noPassword) return messages.encodeUserAdd(name, true, '')
+  const { name, password, options } = decode('AuthUserAddRequest', message)
+  if (options?.noPassword) return encode('AuthUserAddRequest', { name, options })
   checkHashRate(network)
-  return messages.encodeUserAdd(
-    name,
-    false,
-    base64(await hashPassword(password, env, await deriveSalt(requestId, name))),
-  )
+  const hash = await hashPassword(password, env, await deriveSalt(requestId, name))
+  return encode('AuthUserAddRequest', { name, hashedPassword: base64(hash) })
 }
 
 /**
@@ -106,11 +103,9 @@ export async function hashChangePassword(
   env: PasswordEnv,
   requestId: Uint8Array | null,
 ): Promise<Uint8Array> {
-  const { name, password, hashed } = messages.decodeChangePassword(message)
-  if (password === '') return messages.encodeChangePassword(name, hashed)
+  const { name, password, hashedPassword } = decode('AuthUserChangePasswordRequest', message)
+  if (password === '') return encode('AuthUserChangePasswordRequest', { name, hashedPassword })
   checkHashRate(network)
-  return messages.encodeChangePassword(
-    name,
-    base64(await hashPassword(password, env, await deriveSalt(requestId, name))),
-  )
+  const hash = await hashPassword(password, env, await deriveSalt(requestId, name))
+  return encode('AuthUserChangePasswordRequest', { name, hashedPassword: base64(hash) })
 }

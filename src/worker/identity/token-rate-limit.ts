@@ -7,7 +7,7 @@
 
 import { NetworkRateLimiter } from '../../base/rate-limiter.ts'
 import { Code, Errors, type Reason } from '../../errors.ts'
-import { decodeToken } from '../../etcd/auth.ts'
+import { decode } from '../../etcd/codec.ts'
 import {
   MAX_SEEN_TOKENS,
   NETWORK_TOKEN_BURST,
@@ -113,7 +113,8 @@ export async function callWithNewToken(
  * exhaust the rate limit and block its first use. Returns the response unchanged.
  */
 export function rememberIssued(cluster: string, response: CallResponse): CallResponse {
-  if (!response.code && response.body) remember(tokenKey(cluster, decodeToken(response.body)))
+  if (!response.code && response.body)
+    remember(tokenKey(cluster, decode('AuthenticateResponse', response.body).token))
   return response
 }
 

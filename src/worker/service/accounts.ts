@@ -9,7 +9,7 @@ import {
   userOwner,
 } from '../../base/accounts.ts'
 import { Code } from '../../errors.ts'
-import { decodeAuthName, encodeAuthName } from '../../etcd/auth.ts'
+import { decode, encode } from '../../etcd/codec.ts'
 import { MAX_ROUTING_CACHE_ENTRIES, RESERVATION_TOUCH_MS } from '../../limits.ts'
 import type { Owner } from '../../ports.ts'
 import { authRevision } from '../../types.ts'
@@ -43,7 +43,7 @@ export async function admitCaller(scope: RequestScope, options: CallOptions): Pr
  * delete themselves are left to `checkUserExists`, so that they get their response.
  */
 export function onUserDeleted(request: Uint8Array, { target, memory, owner }: RequestScope): void {
-  const deleted = userOwner(target.cluster, decodeAuthName(request))
+  const deleted = userOwner(target.cluster, decode('AuthUserDeleteRequest', request).name)
   if (!isSameAccount(deleted, owner)) memory.evict(deleted)
 }
 
@@ -74,7 +74,8 @@ async function isDeleted(scope: RequestScope, user: string): Promise<boolean> {
   const local = await requestAdmission('anyone', client, { ...options, authRequired: true })
   if (local.reason !== 'permissionDenied') return false
   // That member may not have applied the user's creation yet, so confirm with a linearizable read.
-  const get = buildCall(Method.USER_GET, encodeAuthName(user), false, options)
+  const body = encode('AuthUserGetRequest', { name: user })
+  const get = buildCall(Method.USER_GET, body, false, options)
   const { reason } = await callMember(client, get, false)
   return reason === 'userNotFound' || reason === 'permissionDenied'
 }

@@ -5,7 +5,7 @@ import { EMPTY, equalBytes } from '../../base/bytes.ts'
 import { LoginRateLimiter } from '../../base/rate-limiter.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
-import * as messages from '../../etcd/auth.ts'
+import { decode, encode } from '../../etcd/codec.ts'
 import {
   AUTH_WAIT_MS,
   MAX_STALE_CHECKS,
@@ -171,7 +171,8 @@ async function attemptLogin(
         { user: login.name, revision: authRevision(toNumber(revision)), cluster },
         env,
       )
-      return { body: messages.addToken(response, token) }
+      const { header } = decode('AuthenticateResponse', response)
+      return { body: encode('AuthenticateResponse', { header, token }) }
     }
     const body = quorate.member.AuthenticateRequest.encode({ name: login.name, revision }).finish()
     const call = {
@@ -234,7 +235,7 @@ export async function authenticate(
   { context }: RunningCall<AuthEnv>,
 ): Promise<UnaryResponse> {
   const { options, network } = context
-  const { name, password } = messages.decodeAuthenticate(message)
+  const { name, password } = decode('AuthenticateRequest', message)
   const user = limiterKeyFor(context, name)
   // Ignore the unauthenticated caller's identity, minimum revision and idempotency key. Every login
   // issues a new token.
@@ -261,7 +262,11 @@ export async function authenticate(
   if (login !== null && usesJwt(context.env)) context.waitUntil(report(Method.AUTH_RIGHT, login))
   const body = bodyOrThrow(response)
   if (!usesJwt(context.env))
-    rememberUser(context.target.cluster, { token: messages.decodeToken(body) }, name)
+    rememberUser(
+      context.target.cluster,
+      { token: decode('AuthenticateResponse', body).token },
+      name,
+    )
   return { message: body }
 }
 
@@ -316,7 +321,8 @@ export async function removeRootPasswordHash<E extends PasswordEnv>(
   const record = await fetchAuthRecord(root)
   await report(Method.AUTH_RIGHT, root)
   if (!(await checkPassword(password, record.password, context.env))) return
-  const body = messages.encodeChangePassword(ROOT, base64(ROOT_PASSWORD_REFERENCE))
+  const hashedPassword = base64(ROOT_PASSWORD_REFERENCE)
+  const body = encode('AuthUserChangePasswordRequest', { name: ROOT, hashedPassword })
   const call = buildCall(Method.USER_CHANGE_PASSWORD, body, true, AS_ADMIN)
   const error = responseError(await callMember(client, call, false))
   if (error !== null) throw error

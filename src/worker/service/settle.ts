@@ -1,20 +1,12 @@
 /** The RPCs that wait for every member of a cluster. See docs/internals/settle.md. */
 
-import { Errors } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors.ts'
+import { decode, encode, type Messages } from '../../etcd/codec.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'
-import {
-  decodeCacheLifetimeResponse,
-  decodeSetCacheLifetime,
-  decodeSettle,
-  encodeSettleResponse,
-  type SettleMember,
-  type SettleResponse,
-  settleWaitMs,
-} from '../../etcd/settle.ts'
+import { decodeSetCacheLifetime, settleWaitMs } from '../../etcd/settle.ts'
 import { MAX_CALL_TIMEOUT_MS, MAX_MEMBERS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../../proto/int64.ts'
-import { clusterId, memberId, revision, term } from '../../types.ts'
 import { type CallContext, DEFAULT_OPTIONS } from '../context/context.ts'
 import { type MemberClient, Method } from '../context/contract.ts'
 import type { PasswordEnv } from '../identity/password.ts'
@@ -26,19 +18,28 @@ import type { RunningCall } from './running-call.ts'
 
 const { SettleGoal, SettleStatus } = quorate.member
 type Goal = quorate.member.ISettleGoal
+type SettleMember = Messages['SettleMember']
 
 /** Waits until every member serves a revision. The caller then has to wait for the caches. */
 export async function settle(
   message: Uint8Array,
   { context }: RunningCall,
 ): Promise<UnaryResponse> {
-  const { revision, cluster, timeoutMs, allowsPartial } = decodeSettle(message)
-  const goal = { revision, cluster: fromU64(cluster) }
-  const response = await awaitMembers(goal, `revision ${revision}`, context, timeoutMs)
-  if (response.problem === null) return { message: encodeSettleResponse(response) }
-  const error = Errors.notSettled(response.problem)
-  if (!allowsPartial) throw error
-  return { message: encodeSettleResponse({ ...response, problem: error.message }) }
+  const request = decode('SettleRequest', message)
+  const revision = Number(request.revision)
+  if (revision < 1 || !Number.isSafeInteger(revision))
+    throw new EtcdError(
+      Code.InvalidArgument,
+      `quorate: cannot settle revision ${request.revision}: pass the revision of a write`,
+    )
+  const goal = { revision, cluster: fromU64(request.clusterId) }
+  const result = await awaitMembers(goal, `revision ${revision}`, context, request.timeoutMs)
+  const { header, members, waitMs, problem } = result
+  if (problem === null)
+    return { message: encode('SettleResponse', { header, members, complete: true, waitMs }) }
+  const error = Errors.notSettled(problem)
+  if (!request.allowPartial) throw error
+  return { message: encode('SettleResponse', { header, members, problem: error.message }) }
 }
 
 /**
@@ -57,9 +58,9 @@ export async function setCacheLifetime(
   const message = bodyOrThrow(
     await auditAndCall(rpc, Method.SET_CACHE_LIFETIME, request, client, context),
   )
-  const { cluster, lifetimeMs, waitMs, version } = decodeCacheLifetimeResponse(message)
+  const { header, lifetimeMs, waitMs, version } = decode('CacheLifetimeResponse', message)
   if (waitMs === settleWaitMs(lifetimeMs)) return { message }
-  const goal = { cluster: fromU64(cluster), lifetimeVersion: version }
+  const goal = { cluster: fromU64(header?.clusterId ?? 0n), lifetimeVersion: Number(version) }
   const { problem } = await awaitMembers(goal, 'the new lifetime', context)
   if (problem !== null)
     throw Errors.notSettled(
@@ -77,13 +78,8 @@ function anyMember(context: CallContext): MemberClient {
   return context.ports.client({ ...context.target, member: null }, context)
 }
 
-/** Polls the members. `subject` names the goal in the description of a problem. */
-async function awaitMembers(
-  goal: Goal,
-  subject: string,
-  context: CallContext,
-  requestedMs = 0,
-): Promise<SettleResponse> {
+/** Polls the members. `problem` is null if all have reached the goal, which `subject` names. */
+async function awaitMembers(goal: Goal, subject: string, context: CallContext, requestedMs = 0) {
   const { options } = context
   const timeoutMs = Math.min(
     requestedMs || options.timeoutMs,
@@ -98,19 +94,19 @@ async function awaitMembers(
   if (expected !== 0n && expected !== cluster) throw Errors.clusterChanged()
   const confirmed = new Set(status.confirmed.map((id) => toU64(id)))
   const describe = (member: quorate.member.IMember, removed: boolean): SettleMember => {
-    const id = memberId(toU64(member.id))
+    const ID = toU64(member.id)
     const [name, region] = [member.name ?? '', member.region ?? '']
-    return { id, name, region, reached: confirmed.has(id), removed }
+    return { ID, name, region, reached: confirmed.has(ID), removed }
   }
   const members = [
     ...status.members.map((member) => describe(member, false)),
     ...status.departing.map((member) => describe(member, true)),
   ].sort((a, b) => (a.name < b.name ? -1 : 1))
   const header = {
-    clusterId: clusterId(cluster),
-    memberId: memberId(toU64(status.member)),
-    revision: revision(toNumber(status.revision)),
-    raftTerm: term(toNumber(status.term)),
+    clusterId: cluster,
+    memberId: toU64(status.member),
+    revision: toNumber(status.revision),
+    raftTerm: toNumber(status.term),
   }
   const problem = status.reached
     ? describeMissing(subject, members)
@@ -127,6 +123,6 @@ function describeMissing(subject: string, members: readonly SettleMember[]): str
   const problem = `${subject} has not reached ${names.join(', ')}`
   const removed = missing.find((member) => member.removed)
   if (removed === undefined) return problem
-  const command = `quorate member forget ${removed.id.toString(16)}`
+  const command = `quorate member forget ${removed.ID.toString(16)}`
   return `${problem}. ${removed.name} was removed but has not confirmed it. If it is permanently gone, run "${command}"`
 }

@@ -1,7 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest'
-import { AlarmAction, AlarmType, decodeAlarm, encodeAlarm } from '../../../src/etcd/maintenance.ts'
+import { AlarmAction, AlarmType } from '../../../src/etcd/maintenance.ts'
 import { MAX_ALARMS } from '../../../src/limits.ts'
-import { memberId } from '../../../src/types.ts'
 import { callOutcome, rejectionMessage } from '../../harness/call-errors.ts'
 import { Cluster, type Config } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
@@ -151,16 +150,6 @@ describe('alarms', () => {
     cluster.run(20_000)
     expect(cluster.hasLease(5)).toBe(true)
     expect(m3.timeToLive(5)).toMatchObject({ keys: ['a'] })
-  })
-
-  test('an alarm request round-trips through its encoding', () => {
-    const request = {
-      kind: 'alarm',
-      action: 2,
-      member: memberId(2n ** 64n - 1n),
-      alarm: 1,
-    } as const
-    expect(decodeAlarm(encodeAlarm(request))).toEqual(request)
   })
 })
 

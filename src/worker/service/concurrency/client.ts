@@ -6,7 +6,7 @@
 
 import { EMPTY } from '../../../base/bytes.ts'
 import { Code, Errors, EtcdError } from '../../../errors.ts'
-import * as wire from '../../../etcd/concurrency.ts'
+import { decode, encode, type Messages } from '../../../etcd/codec.ts'
 import * as convert from '../../../etcd/convert.ts'
 import { checkDeleteRange, checkTxn } from '../../../etcd/rpcs.ts'
 import {
@@ -16,7 +16,7 @@ import {
   WATCH_RETRY_MS,
 } from '../../../limits.ts'
 import type { RangeRequest, TxnRequest } from '../../../mvcc/model/types.ts'
-import { type LeaseId, NO_LEASE } from '../../../types.ts'
+import { type LeaseId, leaseId, NO_LEASE } from '../../../types.ts'
 import type { CallContext, CallOptions } from '../../context/context.ts'
 import {
   type CallResponse,
@@ -43,6 +43,25 @@ const MAX_RELEASE_ATTEMPTS = 3
  * An outage may be long, and the platform limits the number of subrequests.
  */
 const LEADERLESS_PAUSE_MS = 5000
+
+const DELETE_EVENT = 1
+
+export type Header = Messages['ResponseHeader'] | undefined
+export type KeyValue = Messages['KeyValue']
+
+interface TxnResult {
+  readonly header: Header
+  readonly revision: bigint
+  readonly succeeded: boolean
+  /** The results of the transaction's range operations, in order. */
+  readonly ranges: readonly Messages['RangeResponse'][]
+}
+
+function decodeTxnResult(body: Uint8Array): TxnResult {
+  const { header, succeeded, responses } = decode('TxnResponse', body)
+  const ranges = responses.flatMap((op) => op.responseRange ?? [])
+  return { header, revision: header?.revision ?? 0n, succeeded, ranges }
+}
 
 /** Drops an error's code, as etcd's server does when it calls itself through an internal client. */
 function withoutCode(error: EtcdError): EtcdError {
@@ -110,43 +129,39 @@ export class ConcurrencyClient {
     return response
   }
 
-  async txn(request: TxnRequest): Promise<wire.TxnResult> {
-    return wire.decodeTxnResponse(await this.#call(Method.TXN, encodeChecked(request), true))
+  async txn(request: TxnRequest): Promise<TxnResult> {
+    return decodeTxnResult(await this.#call(Method.TXN, encodeChecked(request), true))
   }
 
-  async range(request: RangeRequest): Promise<wire.RangeResult> {
-    return wire.decodeRangeResponse(
-      await this.#call(Method.RANGE, convert.encodeRangeRequest(request), false),
-    )
+  async range(request: RangeRequest): Promise<Messages['RangeResponse']> {
+    const body = convert.encodeRangeRequest(request)
+    return decode('RangeResponse', await this.#call(Method.RANGE, body, false))
   }
 
   /** Runs several reads at the same revision. */
-  async ranges(requests: RangeRequest[]): Promise<wire.TxnResult> {
+  async ranges(requests: RangeRequest[]): Promise<TxnResult> {
     const body = encodeChecked({ kind: 'txn', compare: [], success: requests, failure: [] })
-    return wire.decodeTxnResponse(await this.#call(Method.TXN, body, false))
+    return decodeTxnResult(await this.#call(Method.TXN, body, false))
   }
 
   /** Deletes a key and returns the response header. */
-  async delete(key: Uint8Array): Promise<Uint8Array> {
+  async delete(key: Uint8Array): Promise<Header> {
     const body = convert.encodeDeleteRangeRequest(deleteRequest(key))
     try {
       checkDeleteRange(body)
     } catch (e) {
       throw e instanceof EtcdError ? withoutCode(e) : e
     }
-    return wire.decodeHeader(await this.#call(Method.DELETE_RANGE, body, true))
+    return decode('DeleteRangeResponse', await this.#call(Method.DELETE_RANGE, body, true)).header
   }
 
   /** Returns the caller's lease, or else grants a new one, which is never renewed. */
   async lease(requested: LeaseId): Promise<LeaseId> {
     this.#hasOwnLease = requested !== NO_LEASE
     if (this.#hasOwnLease) return requested
-    const body = convert.encodeLeaseGrantRequest({
-      kind: 'leaseGrant',
-      id: NO_LEASE,
-      ttl: SESSION_TTL,
-    })
-    return wire.decodeLeaseGrantResponse(await this.#call(Method.LEASE_GRANT, body, true))
+    const body = encode('LeaseGrantRequest', { TTL: SESSION_TTL })
+    const response = await this.#call(Method.LEASE_GRANT, body, true)
+    return leaseId(decode('LeaseGrantResponse', response).ID)
   }
 
   /**
@@ -158,18 +173,25 @@ export class ConcurrencyClient {
     key: Uint8Array,
     rangeEnd: Uint8Array,
     from: number,
-  ): AsyncGenerator<wire.WatchedEvent> {
+  ): AsyncGenerator<{
+    readonly header: Header
+    readonly isDelete: boolean
+    readonly kv: KeyValue
+  }> {
     let next = from
     for (let canceled = false; !canceled; await pause(withJitter(WATCH_RETRY_MS), this.#signal)) {
       const stream = await this.#openWatch()
       try {
-        await stream.send([wire.encodeWatchCreate(key, rangeEnd, next)])
+        const createRequest = { key, rangeEnd, startRevision: next }
+        await stream.send([encode('WatchRequest', { createRequest })])
         for await (const batch of stream) {
           this.#running.charge('response', sizeOfBatch(batch))
-          for (const response of batch.map(wire.decodeWatchResponse)) {
+          for (const response of batch.map((message) => decode('WatchResponse', message))) {
             canceled ||= response.canceled
-            yield* response.events
-            next = Number(response.events.at(-1)?.kv.modRevision ?? next - 1) + 1
+            for (const { type, kv = decode('KeyValue', EMPTY) } of response.events) {
+              yield { header: response.header, isDelete: type === DELETE_EVENT, kv }
+              next = Number(kv.modRevision) + 1
+            }
           }
           if (canceled) break
         }
@@ -203,7 +225,7 @@ export class ConcurrencyClient {
    * Joins a queue. The write runs to completion even if the caller disconnects, because the edge
    * can only undo it if it knows the outcome.
    */
-  async join(key: Uint8Array, request: TxnRequest): Promise<wire.TxnResult> {
+  async join(key: Uint8Array, request: TxnRequest): Promise<TxnResult> {
     this.#signal.throwIfAborted()
     const position = await QueuePosition.claim(this.#context.target.cluster, key, this.#signal)
     this.#position = position
@@ -217,7 +239,7 @@ export class ConcurrencyClient {
     if (response.unknown) this.#unresolvedJoin = call
     const error = responseError(response)
     if (error !== null) throw withoutCode(error)
-    return wire.decodeTxnResponse(response.body ?? EMPTY)
+    return decodeTxnResult(response.body ?? EMPTY)
   }
 
   /**
@@ -264,8 +286,8 @@ export class ConcurrencyClient {
     this.#unresolvedJoin = null
     const response = await this.#callWithRetries({ ...call, retry: true })
     if (responseError(response) !== null) return
-    const { succeeded, revision } = wire.decodeTxnResponse(response.body ?? EMPTY)
-    if (succeeded) this.onJoined(BigInt(revision), true)
+    const { succeeded, revision } = decodeTxnResult(response.body ?? EMPTY)
+    if (succeeded) this.onJoined(revision, true)
   }
 
   /** Retries a call until it succeeds, up to MAX_RELEASE_ATTEMPTS attempts in total. */

@@ -5,23 +5,12 @@
 
 import { EMPTY, equalBytes } from '../../../base/bytes.ts'
 import { Code, EtcdError } from '../../../errors.ts'
-import type { DecodedKeyValue } from '../../../etcd/concurrency.ts'
-import {
-  decodeCampaign,
-  decodeKeyValue,
-  decodeLeader,
-  decodeProclaim,
-  encodeCampaignResponse,
-  encodeHeaderOnlyResponse,
-  encodeLeaderResponse,
-  headerWithRevision,
-  type LeaderKey,
-} from '../../../etcd/concurrency.ts'
-import type { LeaseId } from '../../../types.ts'
+import { decode, encode, type Messages } from '../../../etcd/codec.ts'
+import { type LeaseId, leaseId } from '../../../types.ts'
 import type { MessageStream } from '../responses.ts'
 import { onlyRequest } from '../responses.ts'
 import type { RunningCall } from '../running-call.ts'
-import { ConcurrencyClient } from './client.ts'
+import { ConcurrencyClient, type Header, type KeyValue } from './client.ts'
 import { deleteRequest, ifCreatedAt, putRequest } from './requests.ts'
 import {
   firstKeyRequest,
@@ -36,8 +25,8 @@ function notLeader(): EtcdError {
   return new EtcdError(Code.Unknown, 'election: not leader')
 }
 
-function requireLeaderKey(leader: LeaderKey | null): LeaderKey {
-  if (leader === null) throw new EtcdError(Code.Unknown, '"leader" field must be provided')
+function requireLeaderKey(leader: Messages['LeaderKey'] | undefined): Messages['LeaderKey'] {
+  if (leader === undefined) throw new EtcdError(Code.Unknown, '"leader" field must be provided')
   return leader
 }
 
@@ -48,7 +37,7 @@ async function putLeaderValue(
   rev: bigint,
   value: Uint8Array,
   lease: LeaseId,
-): Promise<Uint8Array> {
+): Promise<Header> {
   const { succeeded, header } = await client.txn(
     ifCreatedAt(key, rev, [putRequest(key, value, lease)]),
   )
@@ -63,8 +52,8 @@ export async function campaign(
   client: ConcurrencyClient,
   message: Uint8Array,
 ): Promise<Uint8Array> {
-  const { name, lease: requestedLease, value } = decodeCampaign(message)
-  const lease = await client.lease(requestedLease)
+  const { name, lease: requestedLease, value } = decode('CampaignRequest', message)
+  const lease = await client.lease(leaseId(requestedLease))
   const keys = queueRange(name)
   const key = queueKey(keys, lease)
   const {
@@ -77,31 +66,31 @@ export async function campaign(
   if (existing !== undefined && !equalBytes(existing.value, value))
     await putLeaderValue(client, key, rev, value, lease)
   if (!first) await waitUntilFirst(client, keys, { key, revision: rev })
-  return encodeCampaignResponse(header, { name, key, rev, lease })
+  return encode('CampaignResponse', { header, leader: { name, key, rev, lease } })
 }
 
 export async function proclaim(
   client: ConcurrencyClient,
   message: Uint8Array,
 ): Promise<Uint8Array> {
-  const { leader, value } = decodeProclaim(message)
+  const { leader, value } = decode('ProclaimRequest', message)
   const { key, rev, lease } = requireLeaderKey(leader)
-  return encodeHeaderOnlyResponse(
-    await putLeaderValue(client, key, rev, value, await client.lease(lease)),
-  )
+  const header = await putLeaderValue(client, key, rev, value, await client.lease(leaseId(lease)))
+  return encode('ProclaimResponse', { header })
 }
 
 export async function resign(client: ConcurrencyClient, message: Uint8Array): Promise<Uint8Array> {
-  const { key, rev } = requireLeaderKey(decodeProclaim(message).leader)
+  const { key, rev } = requireLeaderKey(decode('ResignRequest', message).leader)
   const { header } = await client.txn(ifCreatedAt(key, rev, [deleteRequest(key)]))
-  return encodeHeaderOnlyResponse(header)
+  return encode('ResignResponse', { header })
 }
 
 export async function leader(client: ConcurrencyClient, message: Uint8Array): Promise<Uint8Array> {
-  const { header, kvs } = await client.range(firstKeyRequest(queueRange(decodeLeader(message))))
+  const { name } = decode('LeaderRequest', message)
+  const { header, kvs } = await client.range(firstKeyRequest(queueRange(name)))
   const [first] = kvs
   if (first === undefined) throw new EtcdError(Code.Unknown, 'election: no leader')
-  return encodeLeaderResponse(header, first)
+  return encode('LeaderResponse', { header, kv: first })
 }
 
 /**
@@ -110,48 +99,38 @@ export async function leader(client: ConcurrencyClient, message: Uint8Array): Pr
  */
 export async function* observe(requests: MessageStream, call: RunningCall): MessageStream {
   const client = new ConcurrencyClient(call)
-  const keys = queueRange(decodeLeader(await onlyRequest(requests, call)))
+  const keys = queueRange(decode('LeaderRequest', await onlyRequest(requests, call)).name)
   const { resumeAfter = EMPTY } = call.context.options
-  let sent = decodeKeyValue(resumeAfter)
+  let sent = decode('KeyValue', resumeAfter)
   yield []
   // `from` is the start revision for watching the leader's key, or 0 if the leader is unknown.
   for (let from = resumeAfter.length > 0 ? Number(sent.modRevision) + 1 : 0; ; from = 0) {
     if (from === 0) {
-      const found = await findLeader(client, keys)
-      const { header, kv } = found
-      from = found.revision + 1
+      const { header, kv } = await findLeader(client, keys)
+      from = Number(header?.revision ?? 0) + 1
       // After a compaction, the search may find the leader that was already sent.
       if (kv.modRevision !== sent.modRevision || !equalBytes(kv.key, sent.key))
-        yield [encodeLeaderResponse(header, kv)]
+        yield [encode('LeaderResponse', { header, kv })]
       sent = kv
     }
     for await (const { header, isDelete, kv } of client.events(sent.key, EMPTY, from)) {
       if (isDelete) break
       sent = kv
-      yield [encodeLeaderResponse(header, kv)]
+      yield [encode('LeaderResponse', { header, kv })]
     }
   }
 }
 
-/** Returns the leader's key as of `revision`. If the queue is empty, it waits for a candidate. */
+/** Returns the leader's key as of the header's revision. Waits for a candidate if there is none. */
 async function findLeader(
   client: ConcurrencyClient,
   keys: QueueRange,
-): Promise<{
-  readonly header: Uint8Array
-  readonly kv: DecodedKeyValue
-  readonly revision: number
-}> {
+): Promise<{ readonly header: Header; readonly kv: KeyValue }> {
   for (;;) {
-    const { header, kvs, revision } = await client.range(firstKeyRequest(keys))
-    if (kvs[0] !== undefined) return { header, kv: kvs[0], revision }
-    for await (const { header, isDelete, kv } of client.events(keys.key, keys.rangeEnd, revision)) {
-      if (isDelete) continue
-      return {
-        header: headerWithRevision(header, kv.modRevision),
-        kv,
-        revision: Number(kv.modRevision),
-      }
-    }
+    const { header, kvs } = await client.range(firstKeyRequest(keys))
+    if (kvs[0] !== undefined) return { header, kv: kvs[0] }
+    const events = client.events(keys.key, keys.rangeEnd, Number(header?.revision ?? 0))
+    for await (const { header, isDelete, kv } of events)
+      if (!isDelete) return { header: header && { ...header, revision: kv.modRevision }, kv }
   }
 }

@@ -5,7 +5,6 @@
  */
 
 import { EMPTY } from '../../../base/bytes.ts'
-import type { DecodedKeyValue } from '../../../etcd/concurrency.ts'
 import { rangeRequest } from '../../../mvcc/index.ts'
 import {
   type PutRequest,
@@ -14,7 +13,7 @@ import {
   SortTarget,
 } from '../../../mvcc/model/types.ts'
 import type { LeaseId } from '../../../types.ts'
-import type { ConcurrencyClient } from './client.ts'
+import type { ConcurrencyClient, Header, KeyValue } from './client.ts'
 import { ifCreatedAt } from './requests.ts'
 
 const encoder = new TextEncoder()
@@ -60,8 +59,8 @@ interface JoinResult {
   /** Whether the caller is first in the queue. */
   readonly first: boolean
   /** The lease's key if it was already in the queue, or undefined if this call created it. */
-  readonly existing: DecodedKeyValue | undefined
-  readonly header: Uint8Array
+  readonly existing: KeyValue | undefined
+  readonly header: Header
 }
 
 /**
@@ -81,7 +80,7 @@ export async function joinQueue(
   )
   const [own, holder] = result.succeeded ? [undefined, result.ranges[0]] : result.ranges
   const existing = own?.kvs[0]
-  const revision = existing?.createRevision ?? BigInt(result.revision)
+  const revision = existing?.createRevision ?? result.revision
   const first = (holder?.kvs[0]?.createRevision ?? revision) === revision
   // A caller that was already first keeps its key if it disconnects now.
   client.onJoined(revision, existing === undefined || !first)
@@ -97,7 +96,7 @@ export async function waitUntilFirst(
   client: ConcurrencyClient,
   keys: QueueRange,
   { key, revision }: { readonly key: Uint8Array; readonly revision: bigint },
-): Promise<{ readonly own: DecodedKeyValue | undefined; readonly header: Uint8Array }> {
+): Promise<{ readonly own: KeyValue | undefined; readonly header: Header }> {
   const before = rangeRequest({
     ...keys,
     limit: 1,
@@ -110,7 +109,7 @@ export async function waitUntilFirst(
     const { ranges, revision: now, header } = await client.ranges([before, rangeRequest({ key })])
     const [last] = ranges[0]?.kvs ?? []
     if (last === undefined) return { own: ranges[1]?.kvs[0], header }
-    await waitUntilDeleted(client, last.key, now)
+    await waitUntilDeleted(client, last.key, Number(now))
   }
 }
 
