@@ -34,6 +34,8 @@ export async function* observeLeader(
       const { leader, revision } = await readLeader(caller, queue, { signal })
       isFirst = false
       yield leader
+      // A watch that starts after the client was closed would never end.
+      if (isStopped()) return
       failures = 0
       const keys = leader?.keyBytes ?? ALL_WAITERS
       const options = { signal, startRevision: revision + 1n }

@@ -232,6 +232,10 @@ export async function acquire(
     if (lost.aborted) onLost()
     else lost.addEventListener('abort', onLost, { signal: done.signal })
   }
+  // Closing the client also ends its leases, but not one whose grant is still in flight.
+  const unregister = caller.onClose(() =>
+    abort(new QuorateError('CANCELLED', 'the client was closed')),
+  )
   try {
     if (lease !== undefined) abortIfLost(lease)
     signal.throwIfAborted()
@@ -245,6 +249,7 @@ export async function acquire(
     return await acquireDuringGrant(waiter, grant)
   } finally {
     release()
+    unregister()
     done.abort()
   }
 }

@@ -10,9 +10,12 @@ afterEach(() => void vi.useRealTimers())
 /** A fake etcd with one lock queue that holds at most one entry. */
 function etcd() {
   const queueEntry = { key: 'bC85', create_revision: 10 }
-  const cluster = { isQueued: false, isDown: false, losesResponses: false }
+  const cluster = { isQueued: false, isDown: false, losesResponses: false, delayMs: 0 }
+  const paths: string[] = []
   const fetch = async (url: string, { body }: RequestInit): Promise<Response> => {
     if (cluster.isDown) throw new TypeError('connect ECONNREFUSED')
+    paths.push(url.split('/v3/')[1] ?? '')
+    if (cluster.delayMs > 0) await new Promise((resolve) => setTimeout(resolve, cluster.delayMs))
     const succeeded = !cluster.isQueued
     if (String(body).includes('request_put')) cluster.isQueued = true
     if (String(body).includes('request_delete_range')) cluster.isQueued = false
@@ -22,7 +25,7 @@ function etcd() {
     const header = { revision: cluster.isQueued ? 10 : 9 }
     return Response.json({ header, ID: 9, TTL: 30, succeeded, responses })
   }
-  return { cluster, q: connect({ url: 'http://etcd.test', session: false, fetch }) }
+  return { cluster, paths, q: connect({ url: 'http://etcd.test', fetch }) }
 }
 
 test('a lock on the caller’s lease is released when the cluster is reachable again', async () => {
@@ -54,4 +57,27 @@ test('a waiter that times out deletes its queue entry even if the response to it
   await timedOut
   expect([cluster.isQueued, lease.lost.aborted]).toEqual([false, false])
   await lease.revoke()
+})
+
+test('closing the client cancels a lock whose lease grant is in flight, and revokes the lease', async () => {
+  const { cluster, paths, q } = etcd()
+  cluster.delayMs = 100
+  const result = q.lock('l').catch((error: unknown) => error)
+  await vi.advanceTimersByTimeAsync(50)
+  q.close()
+  await vi.advanceTimersByTimeAsync(1000)
+  expect(await result).toMatchObject({ code: 'CANCELLED' })
+  expect(paths.at(-1)).toBe('lease/revoke')
+})
+
+test('closing the client ends an observer whose read of the leader is in flight', async () => {
+  const { cluster, q } = etcd()
+  cluster.delayMs = 100
+  const leaders = q.election('l').observe()
+  const results: unknown[] = []
+  void leaders.next().then(async () => results.push(await leaders.next()))
+  await vi.advanceTimersByTimeAsync(50)
+  q.close()
+  await vi.advanceTimersByTimeAsync(1000)
+  expect(results).toEqual([{ done: true }])
 })
