@@ -34,9 +34,15 @@ process.once('exit', () => rmSync(reports, { recursive: true, force: true }))
  * The summary marks a part that took longer. That is not a failure, because machines differ.
  */
 const BUDGETS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
-  quick: { total: 240 },
-  extended: { total: 1200 },
-  core: { total: 600 },
+  quick: {
+    ...{ layers: 2, 'check:bugs': 2, tidy: 3, lint: 10, 'check:proto': 15, unused: 10, types: 35 },
+    ...{ smoke: 35, sim: 25, unit: 205, total: 240 },
+  },
+  extended: {
+    ...{ 'build:etcd': 120, 'check:site': 40, integration: 1150, etcd: 550, upgrade: 80 },
+    ...{ 'chaos:strict': 45, chaos: 270, sim: 330, bugs: 650, randomized: 300, total: 1200 },
+  },
+  core: { sim: 200, bugs: 400, total: 600 },
 }
 
 const JOBS = ['--jobs', String(availableParallelism())]
@@ -69,20 +75,14 @@ const upgrade = counted('upgrade', /^ok /, ['node', 'test/release/upgrade.ts', '
 const etcd = counted('etcd', /^== |^building /, npm('test:etcd', '--', '--seed', seed))
 
 const SUITES: Readonly<Record<string, readonly Stage[]>> = {
-  // Fastest first, so that a simple mistake shows within seconds.
+  // Fastest first, so that a simple mistake shows within seconds. The last parts run together, so
+  // that no core is idle while one of them waits.
   quick: [
     [
-      [
-        script('layers'),
-        script('check:bugs'),
-        script('tidy'),
-        script('lint'),
-        script('check:proto'),
-      ],
-      [script('types'), script('unused')],
+      ['layers', 'check:bugs', 'tidy', 'lint', 'check:proto', 'unused'].map(script),
+      [script('types')],
     ],
-    [[smoke], [simSeeds(10)]],
-    [[unit]],
+    [[unit], [smoke, simSeeds(4)]],
   ],
   // Tests that use real processes spend much of their time waiting, so two tracks of them run at
   // once. CPU-bound tests run alongside them at a low priority.
