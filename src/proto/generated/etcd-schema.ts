@@ -39,6 +39,7 @@ export interface Messages {
   CacheStatus: {
     readonly lifetimeMs: bigint
     readonly unchanged: boolean
+    readonly stale: boolean
   }
   RangeResponse: {
     readonly header?: Messages['ResponseHeader']
@@ -627,6 +628,7 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
   CacheStatus: [
     { name: 'lifetime_ms', number: 1, type: 'int64' },
     { name: 'unchanged', number: 2, type: 'bool' },
+    { name: 'stale', number: 3, type: 'bool' },
   ],
   RangeResponse: [
     { name: 'header', number: 1, type: 'ResponseHeader' },

@@ -111,10 +111,12 @@ export const CachedCopy: Message<CachedCopy> = {
 export interface CacheStatus {
   readonly lifetime_ms: bigint
   readonly unchanged: boolean
+  readonly stale: boolean
 }
 export const CacheStatus: Message<CacheStatus> = {
   lifetime_ms: [1, 'int64'],
   unchanged: [2, 'bool'],
+  stale: [3, 'bool'],
 }
 
 export interface RangeResponse {
