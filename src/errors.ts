@@ -53,10 +53,6 @@ const FIXED = {
     `quorate: cannot add a member after ${MAX_REMOVED_MEMBERS} removals: restore a snapshot into a new cluster`,
   ],
   memberNotFound: [Code.NotFound, 'etcdserver: member not found'],
-  memberNotRemoved: [
-    Code.FailedPrecondition,
-    'quorate: no removed member has this ID: remove a member before you forget it',
-  ],
   badLeaderTransferee: [Code.FailedPrecondition, 'etcdserver: bad leader transferee'],
   timeoutLeaderTransfer: [
     Code.Unknown,

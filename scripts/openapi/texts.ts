@@ -91,11 +91,9 @@ export const FIELDS: Readonly<Record<string, string>> = {
     'The cluster ID in the same header. If set, the call fails if the cluster was recovered or replaced.',
   'SettleRequest.timeout_ms':
     'How long to wait for the members. The default and the limit is the call’s timeout.',
-  'SettleRequest.allow_partial': 'If a member is missing, respond with status 200 instead of 503.',
   'SettleResponse.complete': 'Whether every member serves the revision.',
   'SettleResponse.wait_ms':
-    'If `complete` is true, how long to wait until cached copies have expired.',
-  'SettleResponse.problem': 'If `complete` is false, a description of what is missing.',
+    'How long to wait until the revision is settled. It is longer if a member is missing.',
   'SetCacheLifetimeRequest.lifetime_ms':
     'How long a client may serve a cached copy, from 0 to 300,000 milliseconds.',
   'CacheLifetimeResponse.wait_ms': 'How long a settled write waits for cached copies to expire.',

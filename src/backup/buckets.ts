@@ -17,6 +17,9 @@ import type { ClusterAlarm } from '../etcd/maintenance.ts'
 import { leaseBytes } from '../lease/index.ts'
 import type { LeaseId, LogIndex, Revision, Term } from '../types.ts'
 
+/** A key in the `cluster` bucket that etcd ignores. Its value is in decimal milliseconds. */
+export const CACHE_LIFETIME_KEY = 'quorateCacheLifetime'
+
 const encoder = new TextEncoder()
 
 /**
@@ -101,6 +104,8 @@ export interface ClusterState {
   readonly alarms: readonly ClusterAlarm[]
   /** The target version of a downgrade in progress, or empty if there is none. */
   readonly downgrade: string
+  /** The cache lifetime, if the cluster's owner has set one. */
+  readonly cacheLifetimeMs?: number | null | undefined
   readonly index: LogIndex
   readonly term: Term
   /** −1 if the store has never been compacted. */
@@ -129,6 +134,8 @@ export function clusterEntries(state: ClusterState): BucketEntry[] {
     const info = { 'target-version': state.downgrade, enabled: true }
     list.push(entry('cluster', 'downgrade', JSON.stringify(info)))
   }
+  if (typeof state.cacheLifetimeMs === 'number')
+    list.push(entry('cluster', CACHE_LIFETIME_KEY, String(state.cacheLifetimeMs)))
   if (state.compacted >= 0) {
     for (const mark of ['scheduledCompactRev', 'finishedCompactRev'])
       list.push(entry('meta', mark, revisionBytes(state.compacted)))

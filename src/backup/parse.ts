@@ -9,7 +9,12 @@ import type { BucketEntry } from '../bbolt/index.ts'
 import { EtcdError } from '../errors.ts'
 import { toPermission } from '../etcd/auth.ts'
 import { decode } from '../etcd/codec.ts'
-import { MAX_LEASE_TTL, MAX_REQUEST_BYTES, MAX_RESTORED_REVISION } from '../limits.ts'
+import {
+  MAX_CACHE_LIFETIME_MS,
+  MAX_LEASE_TTL,
+  MAX_REQUEST_BYTES,
+  MAX_RESTORED_REVISION,
+} from '../limits.ts'
 import type { quorate } from '../proto/generated/member.js'
 import { fromU64 } from '../proto/int64.ts'
 import { BYTES, VARINT, WireReader } from '../proto/wire.ts'
@@ -192,6 +197,16 @@ export function parseRole({ value }: BucketEntry): AuthRow {
 export function parseAlarm({ key }: BucketEntry): quorate.member.IAlarm {
   const { memberID, alarm } = decodeOrThrow(() => decode('AlarmMember', key))
   return { member: fromU64(memberID), type: alarm }
+}
+
+/** Returns the flags that set the cache lifetime, or none if the file has no lifetime. */
+export function parseCacheLifetime(value: Uint8Array | undefined): quorate.member.IFlags {
+  if (value === undefined) return {}
+  const text = new TextDecoder().decode(value)
+  const ms = Number(text)
+  if (!/^\d+$/.test(text) || ms > MAX_CACHE_LIFETIME_MS)
+    throw new SnapshotError('invalid cache lifetime')
+  return { lifetimeVersion: 1, cacheLifetimeMs: ms, settleLifetimeMs: ms }
 }
 
 /** Returns the target version of a downgrade in progress, or '' if there is none. */

@@ -19,11 +19,12 @@ import {
 import type { quorate as member } from '../proto/generated/member.js'
 import { quorate } from '../proto/generated/storage.js'
 import { authRevision, higher, logIndex, type Revision, revision } from '../types.ts'
-import { uint64Bytes } from './buckets.ts'
+import { CACHE_LIFETIME_KEY, uint64Bytes } from './buckets.ts'
 import {
   checkRevision,
   checkVersion,
   parseAlarm,
+  parseCacheLifetime,
   parseCompactRevision,
   parseDowngrade,
   parseLease,
@@ -110,7 +111,7 @@ export async function readRestoredState(
       throw new SnapshotError(`it has more than ${MAX_ALARMS} alarms`)
     alarms.push(parseAlarm(entry))
   }
-  const cluster = await readEntries(reader, 'cluster', ['downgrade'])
+  const cluster = await readEntries(reader, 'cluster', ['downgrade', CACHE_LIFETIME_KEY])
   const purged = compacted === finished
   const header = encodeSnapshotHeader({
     index: INDEX,
@@ -125,7 +126,11 @@ export async function readRestoredState(
     revision: newestRevision,
     compacted,
     header,
-    flags: { alarms, downgrade: parseDowngrade(cluster.get('downgrade')) },
+    flags: {
+      alarms,
+      downgrade: parseDowngrade(cluster.get('downgrade')),
+      ...parseCacheLifetime(cluster.get(CACHE_LIFETIME_KEY)),
+    },
   }
 }
 

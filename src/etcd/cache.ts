@@ -6,6 +6,7 @@ import { forEachField } from './requests.ts'
 
 /** The extension's field number in both RangeRequest and RangeResponse. */
 const CACHE_FIELD = 100
+export const CACHE_TAG = (CACHE_FIELD << 3) | BYTES
 
 /** The copy of a range that a cache already has. All fields are 0 if it has none. */
 export interface CachedCopy extends RangeCopy {
@@ -17,7 +18,7 @@ export function decodeCachedCopy(request: Uint8Array): CachedCopy | null {
   let message: Uint8Array | null = null
   for (const r = new WireReader(request); !r.done; ) {
     const tag = r.tag()
-    if (tag === ((CACHE_FIELD << 3) | BYTES)) message = r.bytes()
+    if (tag === CACHE_TAG) message = r.bytes()
     else r.skip(tag & 7)
   }
   if (message === null) return null
@@ -35,13 +36,13 @@ export function decodeCachedCopy(request: Uint8Array): CachedCopy | null {
 /** Appends the extension to an encoded RangeResponse. */
 export function withCacheStatus(
   response: Uint8Array,
-  lifetimeMs: number,
-  unchanged: boolean,
+  status: { readonly lifetimeMs: number; readonly unchanged: boolean; readonly stale: boolean },
 ): Uint8Array {
   const w = new ReverseWriter(32)
   const mark = w.mark
-  w.bool(2, unchanged)
-  w.number(1, lifetimeMs)
+  w.bool(3, status.stale)
+  w.bool(2, status.unchanged)
+  w.number(1, status.lifetimeMs)
   w.submessage(CACHE_FIELD, mark)
   return concat([response, w.view()])
 }

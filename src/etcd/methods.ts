@@ -18,6 +18,7 @@ import {
   roleField,
   userRoleFields,
 } from './audit-fields.ts'
+import { CACHE_TAG } from './cache.ts'
 
 const Method = quorate.member.Method
 type Method = quorate.member.Method
@@ -59,10 +60,19 @@ type AccessRule =
  * - `local` calls need no quorum, and must not wait for one that is unavailable.
  * - `slow` calls take long by nature.
  * - `ranges` and `localRanges` read many keys. Their responses may be large and have to queue.
+ * - `refreshes` of caches may wait for a freshness check.
  * - `settle` polls wait for a member to catch up.
  * - `keepalives` must not queue behind a flood of other calls, or leases would expire.
  */
-export type Lane = 'quorum' | 'ranges' | 'local' | 'localRanges' | 'slow' | 'keepalives' | 'settle'
+export type Lane =
+  | 'quorum'
+  | 'ranges'
+  | 'local'
+  | 'localRanges'
+  | 'refreshes'
+  | 'slow'
+  | 'keepalives'
+  | 'settle'
 
 type Flag =
   /** A member in safe mode serves it, unless the call writes or needs a ReadIndex round. */
@@ -164,7 +174,6 @@ const METHODS = {
   [Method.GET_CACHE_LIFETIME]: row('settle', 'root', 'quorum', null),
   [Method.SET_CACHE_LIFETIME]: row('settle', 'root', 'quorum', lifetimeFields),
   [Method.SHORTEN_SETTLE_WAIT]: row('settle', 'edge', 'quorum', null),
-  [Method.MEMBER_FORGET]: row('settle', 'root', 'quorum', memberFields),
   [Method.CLUSTER_FIND]: row(
     'clusters',
     'edge',
@@ -208,6 +217,7 @@ const METHODS = {
   [Method.HOLD]: row(null, null, 'local', null, 'anyMember', 'keyless'),
   // Members propose these for themselves.
   [Method.AUTH_TOKEN_USE]: row(null, null, 'quorum', null),
+  [Method.EXPIRE_REMOVAL]: row(null, null, 'quorum', null),
   [Method.CONFIRM_REMOVAL]: row(null, null, 'quorum', null),
   // Also stands for the methods of a newer release.
   [Method.METHOD_UNSPECIFIED]: row(null, null, 'quorum', null),
@@ -234,16 +244,19 @@ function admitLane(body: Uint8Array): Lane {
   return body.length > 0 ? 'quorum' : 'local'
 }
 
-/** Returns the lane of a valid RangeRequest, based on `range_end` and `serializable`. */
+/** Returns the lane of a valid RangeRequest, from `range_end`, `serializable` and the cache field. */
 function rangeLane(body: Uint8Array): Lane {
   let isRange = false
   let isLocal = false
+  let isRefresh = false
   for (const reader = new WireReader(body); !reader.done; ) {
     const tag = reader.tag()
+    isRefresh ||= tag === CACHE_TAG
     if (tag === ((2 << 3) | BYTES)) isRange = reader.bytes().length > 0
     else if (tag === ((7 << 3) | VARINT)) isLocal = reader.bool()
     else reader.skip(tag & 7)
   }
+  if (isLocal && isRefresh) return 'refreshes'
   if (isLocal) return isRange ? 'localRanges' : 'local'
   return isRange ? 'ranges' : 'quorum'
 }

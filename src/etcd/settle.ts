@@ -1,7 +1,7 @@
 /** Rules of the Settlement service that the edge and the members share. */
 
 import { Code, EtcdError } from '../errors.ts'
-import { MAX_CACHE_LIFETIME_MS } from '../limits.ts'
+import { CLOCK_STEP_MS, FRESH_MS, MAX_CACHE_LIFETIME_MS } from '../limits.ts'
 import { decode } from './codec.ts'
 
 /** Returns the lifetime in milliseconds. Throws an EtcdError if it is missing or too long. */
@@ -21,4 +21,9 @@ export function decodeSetCacheLifetime(message: Uint8Array): number {
  */
 export function settleWaitMs(lifetimeMs: number): number {
   return lifetimeMs === 0 ? 0 : Math.ceil((lifetimeMs * 102) / 98) + 2
+}
+
+/** Returns how long a member that lacks a committed entry can still serve data as fresh, in ms. */
+export function missingMemberWaitMs(): number {
+  return settleWaitMs(FRESH_MS + CLOCK_STEP_MS)
 }

@@ -97,6 +97,33 @@ export const DEFAULT_CACHE_LIFETIME_MS = 5000
  */
 export const MAX_CACHE_LIFETIME_MS = 300_000
 
+/**
+ * How long a member serves cache refreshes as fresh after it has checked that it has every committed
+ * write. A refresh starts the next check after half of this time. If exceeded: another member serves
+ * the refresh, or the response is marked stale. Test: `test/member/peer/freshness.test.ts`
+ */
+export const FRESH_MS = 20_000
+
+/**
+ * How far a member's clock may be set back without the member noticing. Settled writes add it to
+ * `FRESH_MS` when they wait for a missing member. If exceeded: that member may serve older data as
+ * fresh, for as long as the excess.
+ */
+export const CLOCK_STEP_MS = 5000
+
+/** How long a member waits for the voters in a freshness check. If exceeded: it starts another. */
+export const FRESHNESS_CHECK_MS = 2000
+
+/** How long a refresh waits for a freshness check. If exceeded: the edge tries another member. */
+export const FRESHNESS_WAIT_MS = 1000
+
+/**
+ * How many cache refreshes a member serves per second. It leaves a quarter of a Durable Object's
+ * 1,000 requests per second for writes, keepalives and Raft. If exceeded: `tooManyRequests` for the
+ * busiest users, whose readers back off. Test: `test/member/peer/freshness.test.ts`
+ */
+export const MAX_REFRESHES_PER_SECOND = 750
+
 /** How long the `Retry-After` header tells a client to wait if the cluster is shedding load. */
 export const RETRY_AFTER_MS = 1000
 

@@ -107,6 +107,8 @@ export class SimNode {
   /** The mean time until a turn is durable, in milliseconds. */
   diskMs = 2
   clockOffset = 0
+  /** How fast the clock and the timers run, relative to virtual time. Set it before any event. */
+  clockRate = 1
   /** The history of `clockOffset`, as each offset and the virtual time when it took effect. */
   readonly offsets: { readonly at: number; readonly ms: number }[] = [{ at: 0, ms: 0 }]
   /**
@@ -231,7 +233,11 @@ export class SimNode {
   }
 
   now(): number {
-    return Math.floor(this.clockFrozen ?? EPOCH + this.env.loop.now + this.clockOffset)
+    return Math.floor(this.clockFrozen ?? this.unfrozenTime)
+  }
+
+  private get unfrozenTime(): number {
+    return EPOCH + this.env.loop.now * this.clockRate + this.clockOffset
   }
 
   /**
@@ -340,13 +346,16 @@ export class SimNode {
       now: () => this.now(),
       setTimer: (ms, fn): Timer => {
         const late = prng.chance(0.05) ? prng.exponential(20) : prng.float()
-        const timerEvent = loop.after(Math.max(ms, 0) + (this.exact ? 0 : late), () => {
-          incarnation.timers.delete(timerEvent)
-          if (this.incarnation !== incarnation) return
-          this.eventFor(incarnation, 'timer', () => {
-            if (timerEvent.fn !== null) fn()
-          })
-        })
+        const timerEvent = loop.after(
+          Math.max(ms, 0) / this.clockRate + (this.exact ? 0 : late),
+          () => {
+            incarnation.timers.delete(timerEvent)
+            if (this.incarnation !== incarnation) return
+            this.eventFor(incarnation, 'timer', () => {
+              if (timerEvent.fn !== null) fn()
+            })
+          },
+        )
         incarnation.timers.add(timerEvent)
         return timerEvent
       },
@@ -515,7 +524,7 @@ export class SimNode {
       late += Math.min(prng.exponential(2000), MAX_ALARM_DELAY_MS)
       faults.hit('late alarm')
     }
-    const wait = Math.max(at - (EPOCH + loop.now + this.clockOffset), 0) + (this.exact ? 0 : late)
+    const wait = Math.max(at - this.unfrozenTime, 0) / this.clockRate + (this.exact ? 0 : late)
     this.alarmEvent = loop.after(Math.max(wait, this.downUntil - loop.now), () => this.fireAlarm())
   }
 

@@ -950,8 +950,68 @@ export const BUGS: readonly Bug[] = [
     'shorten the wait of settled writes before the old lifetime has passed',
     600,
     'worker/service/settle.ts',
-    'await pause(waitMs, signal)',
+    'await pause(members.waitMs, signal)',
     '',
+  ),
+  bug(
+    'settle without waiting out a missing member',
+    200,
+    'worker/service/settle.ts',
+    '(complete ? 0 : missingMemberWaitMs())',
+    '0',
+  ),
+  bug(
+    'stop counting a removed member while it may still be fresh',
+    600,
+    'member/membership/removal-notices.ts',
+    'Math.ceil(missingMemberWaitMs() / tickMs) + 1',
+    '1',
+  ),
+  bug(
+    'count freshness from the response',
+    600,
+    'member/peer/freshness.ts',
+    'this.#currentAt = check.startedAt',
+    'this.#currentAt = now',
+  ),
+  {
+    name: 'stay fresh across a restart',
+    within: 600,
+    mutations: [
+      {
+        file: 'member/peer/freshness.ts',
+        find: '    this.#clock = clock\n',
+        replace:
+          '    this.#clock = clock\n    this.#currentAt = globalThis.kept?.get(host.identity.id) ?? this.#currentAt\n',
+      },
+      {
+        file: 'member/peer/freshness.ts',
+        find: '    this.#check = null\n',
+        replace:
+          '    this.#check = null\n    globalThis.kept = (globalThis.kept ?? new Map()).set(this.#host.identity.id, this.#currentAt)\n',
+      },
+    ],
+  },
+  bug(
+    'let a removed member confirm its freshness',
+    600,
+    'member/peer/freshness.ts',
+    'else this.#host.inbox.onResponse(from, response)',
+    'else logEnds.push(0)',
+  ),
+  bug(
+    'stay fresh after the clock is set back',
+    300,
+    'member/peer/freshness.ts',
+    'if (reading < this.#lastReading)',
+    'if (false)',
+  ),
+  bug(
+    'confirm freshness with the commit index',
+    600,
+    'member/peer/freshness.ts',
+    'const last = log.lastIndex()',
+    'const last = this.#host.commit',
   ),
 ]
 

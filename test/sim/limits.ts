@@ -61,6 +61,8 @@ export interface Limits {
    * drops its state when the snapshot starts.
    */
   readonly twoStatesBytes: number
+  /** How long a freshness check is valid. The other limits of these checks are derived from it. */
+  readonly freshMs: number
   /** See repeating-faults.ts. */
   readonly repeatingFault: 'full database' | 'bug in apply' | null
 }
@@ -103,6 +105,7 @@ export function drawLimits(prng: Prng, seed: bigint): Limits {
     oneRound: seed % 2n === 1n ? 'none' : new Prng(seed, 'one round').pick(['all', 'all', 'm1']),
     oldCodeIncarnations: requestWindow < 10_000 ? 0 : new Prng(seed, 'old code').pick([0, 1, 2, 4]),
     twoStatesBytes: seed % SINGLE_STATE_EVERY === 0n ? 0 : 1e9,
+    freshMs: new Prng(seed, 'freshness').pick([2000, 4000]),
     repeatingFault:
       seed % REPEATING_FAULT_EVERY === 0n
         ? new Prng(seed, 'repeating fault').pick(['full database', 'bug in apply'])

@@ -1,9 +1,10 @@
 /**
  * Usage: node test/sim/run.ts [--seeds N] [--from S] [--every N] [--jobs N] [--keep-going] [--nodes
- * 3|5] [--seconds V] [--trace] [--twice] [--bug NAME] [--bugs [--within N] [--record]]
+ * 3|5] [--seconds V] [--trace] [--twice] [--settle] [--bug NAME] [--bugs [--within N] [--record]]
  *
  * Each seed is one run. If a run fails, its seed and the command to replay it are printed.
  * Even-numbered seeds enable one-round commits. To run only those seeds, pass `--from 2 --every 2`.
+ * `--settle` skips all seeds but those that simulate cached reads and settled writes.
  * `--jobs` distributes the seeds or bugs across processes. `--within` selects the bugs that take at
  * most N seeds to find, which bounds the search if a recorded seed is stale. The last line of output
  * is "N passed, N failed".
@@ -28,6 +29,7 @@ const { values } = parseArgs({
     nodes: { type: 'string', default: '0' },
     seconds: { type: 'string', default: '0' },
     trace: { type: 'boolean', default: false },
+    settle: { type: 'boolean', default: false },
     twice: { type: 'boolean', default: false },
     'keep-going': { type: 'boolean', default: false },
     bug: { type: 'string' },
@@ -57,6 +59,7 @@ async function runHere(): Promise<RunStats> {
     seeds,
     from,
     every,
+    onlySettle: values.settle,
     nodes: Number(values.nodes),
     seconds: Number(values.seconds),
     trace: values.trace,

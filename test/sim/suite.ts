@@ -13,6 +13,8 @@ export interface SuiteOptions {
   readonly from: bigint
   /** The step between seeds. */
   readonly every: number
+  /** Skips the seeds that do not simulate settled writes. */
+  readonly onlySettle: boolean
   /** The number of nodes, or 0 to choose three or five by seed. */
   readonly nodes: number
   readonly seconds: number
@@ -30,6 +32,7 @@ export async function runSeeds(options: SuiteOptions): Promise<RunStats> {
   const stats = new RunStats()
   for (let i = 0; i < options.seeds; i++) {
     const seed = options.from + BigInt(i * options.every)
+    if (options.onlySettle && (isDeploymentSeed(seed) || !isSettleSeed(seed))) continue
     const result = await runSeed(seed, options)
     let { failure } = result
     if (failure === null && options.twice) {

@@ -29,5 +29,5 @@ export function corruptMember(id: bigint): string {
 
 export function lostMember(id: bigint): string {
   const hex = id.toString(16)
-  return `If it is permanently lost, run "quorate member remove ${hex}", "quorate member forget ${hex}" and ${ADD_MEMBER}. ${see('Replace or move a member')}`
+  return `If it is permanently lost, run "quorate member remove ${hex}" and ${ADD_MEMBER}. ${see('Replace or move a member')}`
 }

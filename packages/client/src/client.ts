@@ -42,6 +42,7 @@ import type { LockHandle, LockOptions } from './lock.ts'
 import type { Mirror, MirrorOptions } from './mirror.ts'
 import * as op from './operations.ts'
 import { Compact, DeleteRange, Put, Range as RangeCall, Txn } from './rpc.ts'
+import type { SettleOptions, SettleResult } from './settle.ts'
 import type { CachedOptions } from './snapshot.ts'
 import type { TransactionContext } from './stm.ts'
 import {
@@ -285,11 +286,12 @@ export class Client {
   }
 
   /**
-   * Waits until every read that starts afterward sees `revision` or a later one, including cached
-   * reads in other processes. Use it after a `SettleError`, or to settle several writes at once.
+   * Waits until every cached read that starts afterward, in any process, sees `revision` or a later
+   * one, or is marked stale. Use it after a `SettleError`, or to settle several writes at once.
    *
-   * `timeout` limits the wait for the cluster's members. The wait for cached copies to expire comes
-   * on top of that, and only `signal` can end it. Rejects with a `SettleError`.
+   * This takes slightly longer than the cluster's cache lifetime, and 27 seconds more if a member is
+   * missing. `timeout` only limits the wait for the cluster's first response. Use `signal` to end
+   * the whole wait. Rejects with a `SettleError`.
    *
    * ```ts
    * await q.put('flags/a', 'on')
@@ -297,8 +299,11 @@ export class Client {
    * await q.settle(revision)
    * ```
    */
-  async settle(revision: bigint, options: CallOptions = {}): Promise<void> {
-    check('settle', arguments, { revision: REVISION, options: CALL_OPTIONS })
+  async settle(revision: bigint, options: SettleOptions = {}): Promise<SettleResult> {
+    check('settle', arguments, {
+      revision: REVISION,
+      options: settings({ ...CALL, onProgress: FUNCTION }),
+    })
     return (await import('./lazy.ts')).settle(this.#caller, revision, options)
   }
 

@@ -1,5 +1,7 @@
 /** The public types and values of `q.config`, which its eager and lazy code share. */
+
 import { type Code, QuorateError } from './errors.ts'
+import type { WriteResult } from './operations.ts'
 
 /**
  * The part of the [Standard Schema](https://standardschema.dev) interface that `q.config` uses.
@@ -85,11 +87,9 @@ export interface ConfigSnapshot<Output> {
 }
 
 /** The result of `config.set`. */
-export interface ConfigResult<Output> {
+export interface ConfigResult<Output> extends WriteResult {
   /** The whole configuration after the write. */
   readonly value: Frozen<Output>
-  /** The cluster's revision after the write. */
-  readonly revision: bigint
 }
 
 /** The result of `config.rollback`. */

@@ -108,7 +108,7 @@ export class QuorateError extends Error {
  * } catch (error) {
  *   if (!(error instanceof SettleError)) throw error
  *   console.log(`still waiting for ${error.missing.join(', ')}`)
- *   await q.settle(error.revision, { timeout: 60_000 })
+ *   await q.settle(error.revision)
  * }
  * ```
  */
@@ -116,11 +116,6 @@ export class SettleError extends QuorateError {
   override readonly name = 'SettleError'
   /** The revision to pass to `q.settle`. */
   declare readonly revision: bigint
-  /**
-   * The names of the members that may still serve an older revision. It is empty if settling failed
-   * for another reason, such as a canceled call.
-   */
-  declare readonly missing: readonly string[]
   /** What the write would have resolved to. Undefined for `q.settle`. */
   declare readonly result: unknown
 }

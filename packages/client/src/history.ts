@@ -1,7 +1,9 @@
 /** Lists and undoes past changes. Only Quorate supports these calls. */
+
 import type { Caller, CallOptions } from './caller.ts'
 import type { RevisionChanges } from './generated/messages.ts'
 import { type Bytes, type KeySpace, type Range, toText } from './keys.ts'
+import type { WriteResult } from './operations.ts'
 import { revisionOf } from './operations.ts'
 import { History, Rollback } from './rpc.ts'
 import { withJSON } from './stringify.ts'
@@ -63,9 +65,7 @@ export interface RollbackOptions extends CommitOptions {
 }
 
 /** The result of `q.rollback`. */
-export interface RollbackResult {
-  /** The cluster's revision after the call. */
-  readonly revision: bigint
+export interface RollbackResult extends WriteResult {
   /** Whether any key was written or deleted. If not, no revision was created. */
   readonly changed: boolean
   /** The changes that a dry run would make, with a `revision` of 0n. Empty otherwise. */

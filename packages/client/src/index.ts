@@ -54,6 +54,7 @@ export type {
   PutResult,
 } from './operations.ts'
 export * as op from './operations.ts'
+export type { SettleMember, SettleOptions, SettleProgress, SettleResult } from './settle.ts'
 export type { CachedOptions, CacheSnapshot } from './snapshot.ts'
 export type { TransactionContext } from './stm.ts'
 export type { BytesJSON } from './stringify.ts'

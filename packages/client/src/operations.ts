@@ -107,6 +107,8 @@ export interface GetAllOptions extends GetOptions {
 export interface WriteResult {
   /** The cluster's revision after the write. */
   readonly revision: bigint
+  /** With `settle: true`, the members that did not confirm the write. See `SettleResult`. */
+  readonly unconfirmed?: readonly string[]
 }
 
 /** The result of `put`. It also has `revision`, the revision of the write. */

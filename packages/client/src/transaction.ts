@@ -2,7 +2,13 @@ import type { CallOptions } from './caller.ts'
 import { COMMIT, check, invalid, is, listOf, settings } from './check.ts'
 import type { RequestOp, ResponseOp, TxnRequest, TxnResponse } from './generated/messages.ts'
 import { isBytes, KeySpace } from './keys.ts'
-import { type Condition, compare, type Operation, revisionOf } from './operations.ts'
+import {
+  type Condition,
+  compare,
+  type Operation,
+  revisionOf,
+  type WriteResult,
+} from './operations.ts'
 import { withJSON } from './stringify.ts'
 import type { Input } from './wire.ts'
 
@@ -15,9 +21,11 @@ type Results<Ops extends Operations> = {
  * The result of a transaction. `succeeded` is true if all conditions were true. `results` has one
  * element for each operation in the branch that ran, in order.
  */
-export type TransactionResult<Then extends Operations, Else extends Operations> =
-  | { readonly succeeded: true; readonly revision: bigint; readonly results: Results<Then> }
-  | { readonly succeeded: false; readonly revision: bigint; readonly results: Results<Else> }
+export type TransactionResult<Then extends Operations, Else extends Operations> = WriteResult &
+  (
+    | { readonly succeeded: true; readonly results: Results<Then> }
+    | { readonly succeeded: false; readonly results: Results<Else> }
+  )
 
 /** Options for a transaction's `commit`. All other writes accept them too. */
 export interface CommitOptions extends CallOptions {
@@ -27,10 +35,9 @@ export interface CommitOptions extends CallOptions {
    */
   readonly message?: string | undefined
   /**
-   * Resolves only when every read that starts afterward sees the write, including cached reads in
-   * other processes. This takes slightly longer than the cluster's cache lifetime, which is 5
-   * seconds by default. If the write succeeds but settling fails, the call rejects with a
-   * `SettleError`. `timeout` applies to the write, and then again as in `q.settle`.
+   * Resolves only when every cached read that starts afterward, in any process, sees the write or
+   * is marked stale. This takes about 5 seconds by default, or 32 if a member is missing. If the
+   * write succeeds but settling fails, the call rejects with a `SettleError`. See `q.settle`.
    */
   readonly settle?: boolean | undefined
 }

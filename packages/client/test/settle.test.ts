@@ -1,6 +1,5 @@
 import { expect, test, vi } from 'vitest'
 import { connect, op, QuorateError, SettleError } from '../src/index.ts'
-import { SetCacheLifetime } from '../src/rpc.ts'
 import { advanceTo, delay, now, silence, useVirtualTime } from './scripted.ts'
 
 useVirtualTime()
@@ -14,7 +13,16 @@ const complete = (wait_ms: number) => Response.json({ header, complete: true, wa
 async function partial({ timeout_ms }: Body): Promise<Response> {
   await delay(Number(timeout_ms))
   const members = [{ name: 'm1', reached: true }, { name: 'm3' }]
-  return Response.json({ header, members, problem: 'quorate: revision 9 has not reached m3' })
+  return Response.json({ header, members, wait_ms: 31_000 })
+}
+
+async function notReached({ timeout_ms }: Body): Promise<Response> {
+  await delay(Number(timeout_ms))
+  return failure('notSettled', 14, 'quorate: revision 9 has not reached any member')
+}
+
+function failure(reason: string, code: number, message: string): Response {
+  return Response.json({ code, message }, { status: 503, headers: { 'quorate-reason': reason } })
 }
 
 /** Returns a client whose writes succeed at revision 9, and whose comparisons are false. */
@@ -51,18 +59,6 @@ test('a put, a delete and a failed transaction settle their revision, and then w
   }
 })
 
-test('lowering the cache lifetime names a missing member instead of timing out', async () => {
-  const message = 'quorate: the new lifetime has not reached m3'
-  const fetch = async () => {
-    await delay(7000)
-    const headers = { 'quorate-reason': 'notSettled' }
-    return Response.json({ code: 14, message }, { status: 503, headers })
-  }
-  const q = connect({ url: 'http://quorate', session: false, fetch })
-  const call = q.call(SetCacheLifetime, { lifetime_ms: 0 }, { timeout: 17_000 })
-  expect((await outcomeOf(call)).value).toMatchObject({ reason: 'notSettled', message })
-})
-
 test('a write whose condition is false rejects without settling', async () => {
   const { q, calls } = client(() => complete(5207))
   const options = { if: op.compare('a', 'version', '>', 0), settle: true }
@@ -74,7 +70,7 @@ test('a write whose condition is false rejects without settling', async () => {
 test('the timeout does not limit the wait for a long lifetime', async () => {
   const { q } = client(() => complete(300_000))
   expect(await outcomeOf(q.settle(9n, { timeout: 1000 }))).toEqual({
-    value: undefined,
+    value: { unconfirmed: [] },
     at: 300_000,
   })
 })
@@ -113,37 +109,74 @@ test('neither an early timer nor a wall clock that jumps ahead shortens the wait
   vi.unstubAllGlobals()
 })
 
-test('a missing member fails the call within its timeout, and the write is not repeated', async () => {
-  const { q, calls } = client(partial)
+test('a missing member is waited out from the first response, whatever the timeout', async () => {
+  const { q } = client(partial)
+  expect(await outcomeOf(q.put('a', 'b', { settle: true, timeout: 3000 }))).toMatchObject({
+    value: { revision: 9n, unconfirmed: ['m3'] },
+    at: 32_000,
+  })
+})
+
+test.each([
+  ['hang', silence],
+  ['are rejected', () => failure('permissionDenied', 7, 'etcdserver: permission denied')],
+])('a missing member is waited out if the later polls %s', async (_, respond) => {
+  const { q } = client((request) => (now() < 5000 ? partial(request) : respond()))
+  expect(await outcomeOf(q.settle(9n))).toEqual({ value: { unconfirmed: ['m3'] }, at: 32_000 })
+})
+
+test('settling fails if the cluster is replaced while it waits', async () => {
+  const replaced = () => failure('clusterChanged', 9, 'quorate: the cluster has changed')
+  const { q } = client((request) => (now() < 5000 ? partial(request) : replaced()))
+  expect((await outcomeOf(q.settle(9n))).value).toMatchObject({ reason: 'clusterChanged' })
+})
+
+test('a member that returns shortens the wait, but never lengthens it', async () => {
+  for (const [returnsAt, expected] of [
+    [5000, 10_000],
+    [29_000, 32_000],
+  ] as const) {
+    const start = now()
+    const { q } = client((request) =>
+      now() - start < returnsAt ? partial(request) : complete(5000),
+    )
+    expect(await outcomeOf(q.settle(9n))).toEqual({
+      value: { unconfirmed: [] },
+      at: start + expected,
+    })
+  }
+})
+
+test('progress names the members and the remaining time', async () => {
+  const { q } = client((request) => (now() < 5000 ? partial(request) : complete(700)))
+  const onProgress = vi.fn()
+  await outcomeOf(q.settle(9n, { onProgress }))
+  const members = [
+    { name: 'm1', region: '', confirmed: true },
+    { name: 'm3', region: '', confirmed: false },
+  ]
+  expect(onProgress.mock.calls.flat()).toEqual([
+    { members, remainingMs: 31_000 },
+    { members, remainingMs: 27_000 },
+    { members: [], remainingMs: 700 },
+  ])
+})
+
+test('if no member has the revision, the call fails in time and does not repeat the write', async () => {
+  const { q, calls } = client(notReached)
   const { value, at } = await outcomeOf(q.put('a', 'b', { settle: true }))
   expect(value).toBeInstanceOf(SettleError)
   expect(value).toBeInstanceOf(QuorateError)
   expect(value).toMatchObject({
-    message: 'revision 9 is committed, but not settled: it has not reached m3',
+    message: 'revision 9 is committed, but not settled: it has not reached any member',
     reason: 'notSettled',
     outcome: 'done',
     retryable: false,
     revision: 9n,
-    missing: ['m3'],
     result: { revision: 9n },
   })
-  expect(at).toBeGreaterThan(14_000)
-  expect(at).toBeLessThanOrEqual(15_000)
+  expect(at).toBe(14_000)
   expect(calls.filter(({ path }) => path !== 'settle')).toHaveLength(1)
-})
-
-test('the error names the missing member even if the last round times out', async () => {
-  const { q } = client((request) => (now() < 6000 ? partial(request) : silence()))
-  expect((await outcomeOf(q.settle(9n))).value).toMatchObject({
-    message: 'revision 9 is not settled: it has not reached m3',
-    reason: 'notSettled',
-    missing: ['m3'],
-  })
-})
-
-test('the wait starts when the last member has the revision', async () => {
-  const { q } = client((request) => (now() < 6000 ? partial(request) : complete(1000)))
-  expect(await outcomeOf(q.settle(9n))).toEqual({ value: undefined, at: 7000 })
 })
 
 test.each([

@@ -31,7 +31,6 @@ export type RpcName =
   | 'Settle'
   | 'GetCacheLifetime'
   | 'SetCacheLifetime'
-  | 'MemberForget'
   | 'UserAdd'
   | 'UserGet'
   | 'UserList'
@@ -471,20 +470,6 @@ export const RPCS = {
     request: 'SetCacheLifetimeRequest',
     response: 'CacheLifetimeResponse',
     member: null,
-    pages: null,
-  },
-  MemberForget: {
-    name: 'MemberForget',
-    id: 83,
-    grpcPath: '/quoratepb.Settlement/MemberForget',
-    paths: [ '/v3/cluster/member/forget' ],
-    requestStream: false,
-    responseStream: false,
-    write: true,
-    blocking: false,
-    request: 'MemberForgetRequest',
-    response: 'MemberForgetResponse',
-    member: quorate.member.Method.MEMBER_FORGET,
     pages: null,
   },
   UserAdd: {

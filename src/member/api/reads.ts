@@ -1,11 +1,17 @@
 /** Serves key reads, including paged ranges, at the requested consistency level. */
+import { FairRateLimit } from '../../base/fair-rate-limit.ts'
 import { Code, Errors, type EtcdError } from '../../errors.ts'
 import { type CachedCopy, decodeCachedCopy, withCacheStatus } from '../../etcd/cache.ts'
 import { accountOf } from '../../etcd/call-owner.ts'
 import { encode } from '../../etcd/codec.ts'
 import * as convert from '../../etcd/convert.ts'
 import { decodeHistory, encodeHistoryResponse } from '../../etcd/history.ts'
-import { MIN_REVISION_WAIT_MS, PAGE_BYTES, SHORT_PAGE_BYTES } from '../../limits.ts'
+import {
+  MAX_REFRESHES_PER_SECOND,
+  MIN_REVISION_WAIT_MS,
+  PAGE_BYTES,
+  SHORT_PAGE_BYTES,
+} from '../../limits.ts'
 import {
   decodeCursor,
   encodeCursor,
@@ -37,11 +43,13 @@ export class ReadCalls {
   readonly #replica: Replica
   readonly #clock: Clock
   readonly #context: ReadContext
+  readonly #refreshLimit: FairRateLimit
 
   constructor(replica: Replica, clock: Clock, context: ReadContext) {
     this.#replica = replica
     this.#clock = clock
     this.#context = context
+    this.#refreshLimit = new FairRateLimit(clock, MAX_REFRESHES_PER_SECOND)
   }
 
   /**
@@ -101,20 +109,29 @@ export class ReadCalls {
   range(body: Uint8Array, call: Call, reply: Reply): void {
     const request = convert.decodeRange(body)
     const cached = decodeCachedCopy(body)
-    if (cached !== null) this.#checkCacheFill(call)
-    this.whenReadable(call, !request.serializable, reply, () =>
-      this.#range(request, cached, body, call, reply),
-    )
+    if (cached !== null && !this.#refreshLimit.tryTake(accountOf(call).principal))
+      throw Errors.tooManyRequests()
+    const read = (stale: boolean): void =>
+      this.#range(request, { cached, stale }, body, call, reply)
+    if (cached !== null && request.serializable) this.#whenFreshnessKnown(call, reply, read)
+    else this.whenReadable(call, !request.serializable, reply, () => read(false))
   }
 
   /**
-   * Throws if this member could fill a cache with data from before a settled write. A member in
-   * safe mode may have served revisions that it can no longer apply, and a joining member may not
-   * have reached the writes that were settled before it was added.
+   * Runs a cache refresh. It needs no ReadIndex round after a restart: a fresh member has all that
+   * it served before, and a stale response promises nothing. The errors of a stale member are
+   * marked too, because its users and permissions may be out of date.
    */
-  #checkCacheFill(call: Call): void {
-    this.#context.rejectInSafeMode(call)
-    if (!this.#replica.joining.started) throw Errors.catchingUp()
+  #whenFreshnessKnown(call: Call, reply: Reply, serve: (stale: boolean) => void): void {
+    this.#replica.freshness.whenKnown((isFresh) => {
+      const fail: Reply = (error) => reply({ ...error, stale: !isFresh })
+      replyOnError(reply, () => {
+        this.#context.requireState()
+        this.#atRevision(revision(toNumber(call.minRevision)), call, reply, () =>
+          replyOnError(fail, () => serve(!isFresh)),
+        )
+      })
+    })
   }
 
   txn(request: TxnRequest, call: Call, reply: Reply): void {
@@ -150,7 +167,7 @@ export class ReadCalls {
 
   #range(
     request: RangeRequest,
-    cached: CachedCopy | null,
+    { cached, stale }: { readonly cached: CachedCopy | null; readonly stale: boolean },
     body: Uint8Array,
     call: Call,
     reply: Reply,
@@ -170,12 +187,12 @@ export class ReadCalls {
         return store.read(request, null, short ? SHORT_PAGE_BYTES : PAGE_BYTES, copy)
       },
       done: (page: RangePage) => {
-        const stale = checkAuthRevision()
-        if (stale !== null) return reply(errorResponse(stale))
+        const authError = checkAuthRevision()
+        if (authError !== null) return reply(errorResponse(authError))
         const range = convert.encodeRangeResponse(this.#context.header(page.headerRevision), page)
-        const response =
-          cached === null ? range : withCacheStatus(range, lifetimeMs, page.unchanged ?? false)
-        reply(this.#pageResponse(response, body, page))
+        if (cached === null) return reply(this.#pageResponse(range, body, page))
+        const status = { lifetimeMs, unchanged: page.unchanged ?? false, stale }
+        reply({ ...this.#pageResponse(withCacheStatus(range, status), body, page), stale })
       },
       fail: (error) => reply(errorResponse(error)),
       deadline: this.#context.deadline(call),
@@ -274,8 +291,8 @@ export class ReadCalls {
       createJob: read.createJob,
       long: read.long,
       done: (result) => {
-        const stale = checkAuthRevision()
-        reply(stale === null ? { body: read.encode(result) } : errorResponse(stale))
+        const authError = checkAuthRevision()
+        reply(authError === null ? { body: read.encode(result) } : errorResponse(authError))
       },
       fail: (error) => reply(errorResponse(error)),
       deadline: this.#context.deadline(call),

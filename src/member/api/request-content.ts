@@ -65,7 +65,7 @@ function writeContent(request: EntryRequest): Content {
       return [request.lifetimeMs]
     case 'shortenSettleWait':
       return [request.lifetimeVersion]
-    case 'forgetMember':
+    case 'expireRemoval':
     case 'confirmRemoval':
       return [request.member]
   }

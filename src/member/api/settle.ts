@@ -13,8 +13,7 @@ import { revision } from '../../types.ts'
 import { CONFIG_FORMAT } from '../../version.ts'
 import { departingMembers } from '../apply/settlement.ts'
 import type { Replica } from '../replica/replica.ts'
-import type { SettlementRequest } from '../storage/log-entry.ts'
-import { type CallResponse, errorResponse, type Reply } from '../turn/reply.ts'
+import type { CallResponse, Reply } from '../turn/reply.ts'
 import type { IncomingCall } from './call-meter.ts'
 import type { HandlerContext } from './context.ts'
 
@@ -44,7 +43,7 @@ export class SettleCalls {
         this.#poll(call, decodeMessage(SettleGoal, body), reply)
         return
       case Method.GET_CACHE_LIFETIME:
-        this.#context.read(call, true, reply, () => reply(this.#lifetime()))
+        this.#context.read(call, true, reply, () => reply(this.lifetime()))
         return
       case Method.SET_CACHE_LIFETIME:
         this.#whenFinalized(call, 'setting the cache lifetime', reply, write)
@@ -54,21 +53,9 @@ export class SettleCalls {
           throw Errors.clusterChanged()
         this.#whenFinalized(call, 'setting the cache lifetime', reply, write)
         return
-      case Method.MEMBER_FORGET:
-        this.#whenFinalized(call, 'forgetting a member', reply, write)
-        return
       default:
         assertNever(method)
     }
-  }
-
-  /** Builds the response to an applied request. */
-  buildResponse(request: SettlementRequest): CallResponse {
-    if (!('member' in request)) return this.#lifetime()
-    // Forgetting is idempotent, and also succeeds if the member has confirmed in the meantime.
-    return this.#replica.membership.removed.includes(request.member)
-      ? { body: encode('MemberForgetResponse', { header: this.#context.header() }) }
-      : errorResponse(Errors.memberNotRemoved())
   }
 
   /** Runs `serve` if the upgrade is finalized. A lagging member catches up before it rejects. */
@@ -122,7 +109,8 @@ export class SettleCalls {
     return { body: SettleStatus.encode(status).finish() }
   }
 
-  #lifetime(): CallResponse {
+  /** Builds the response to a call that gets or changes the lifetime. */
+  lifetime(): CallResponse {
     const { cacheLifetimeMs, settleLifetimeMs, lifetimeVersion } = this.#replica.flags.settlement
     return {
       body: encode('CacheLifetimeResponse', {

@@ -169,7 +169,7 @@ export class WriteResponses {
     const response =
       request.kind === 'alarm' || request.kind === 'downgrade' || request.kind === 'raiseFormat'
         ? this.#maintenance.buildResponse(request, result)
-        : this.#settleCalls.buildResponse(request)
+        : this.#settleCalls.lifetime()
     reply(response)
   }
 }

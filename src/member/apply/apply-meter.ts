@@ -88,7 +88,7 @@ const OPS: Readonly<Record<string, string>> = {
   raiseFormat: 'ClusterVersionSet',
   setCacheLifetime: 'SetCacheLifetime',
   shortenSettleWait: 'ShortenSettleWait',
-  forgetMember: 'MemberForget',
+  expireRemoval: 'ExpireRemoval',
   confirmRemoval: 'ConfirmRemoval',
   enable: 'AuthEnable',
   disable: 'AuthDisable',

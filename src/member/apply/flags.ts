@@ -157,7 +157,7 @@ export class Flags {
   /** Called by a recovery, after which the removed members belong to a former cluster. */
   clearUnconfirmed(): void {
     if (this.#settlement.unconfirmed.length > 0)
-      this.#setSettlement({ ...this.#settlement, unconfirmed: [], forgotten: [] })
+      this.#setSettlement({ ...this.#settlement, unconfirmed: [], expired: [] })
   }
 
   #setSettlement(settlement: Settlement): void {

@@ -18,13 +18,13 @@ export interface Settlement {
   readonly settleLifetimeMs: number
   /** The removed members that have not confirmed their removal. MAX_REMOVED_MEMBERS bounds it. */
   readonly unconfirmed: readonly MemberInfo[]
-  /** Those of them that the operator has declared gone. The leader still tries to notify them. */
-  readonly forgotten: readonly MemberId[]
+  /** Those of them that can no longer serve data as fresh. The leader still notifies them. */
+  readonly expired: readonly MemberId[]
 }
 
 /** Returns the removed members that a settled write must account for. */
-export function departingMembers({ unconfirmed, forgotten }: Settlement): readonly MemberInfo[] {
-  return unconfirmed.filter(({ id }) => !forgotten.includes(id))
+export function departingMembers({ unconfirmed, expired }: Settlement): readonly MemberInfo[] {
+  return unconfirmed.filter(({ id }) => !expired.includes(id))
 }
 
 /** Returns the state after a request, which is `state` itself if the request has no effect. */
@@ -41,15 +41,15 @@ export function applySettlement(state: Settlement, request: SettlementRequest): 
       // After a newer change, readers may hold copies that the edge has not waited out.
       if (request.lifetimeVersion !== state.lifetimeVersion) return state
       return { ...state, settleLifetimeMs: state.cacheLifetimeMs }
-    case 'forgetMember':
+    case 'expireRemoval':
       if (!departingMembers(state).some(({ id }) => id === request.member)) return state
-      return { ...state, forgotten: [...state.forgotten, request.member] }
+      return { ...state, expired: [...state.expired, request.member] }
     case 'confirmRemoval':
       if (!state.unconfirmed.some(({ id }) => id === request.member)) return state
       return {
         ...state,
         unconfirmed: state.unconfirmed.filter(({ id }) => id !== request.member),
-        forgotten: state.forgotten.filter((id) => id !== request.member),
+        expired: state.expired.filter((id) => id !== request.member),
       }
   }
 }
@@ -60,7 +60,7 @@ export function settlementToWire(state: Settlement): quorate.member.IFlags {
   return {
     ...(lifetimeVersion > 0 && { lifetimeVersion, cacheLifetimeMs, settleLifetimeMs }),
     unconfirmed: state.unconfirmed.map(memberToWire),
-    forgotten: state.forgotten.map((id) => fromU64(id)),
+    expired: state.expired.map((id) => fromU64(id)),
   }
 }
 
@@ -73,6 +73,6 @@ export function settlementFromWire(wire: quorate.member.IFlags): Settlement {
     cacheLifetimeMs: orDefault(wire.cacheLifetimeMs),
     settleLifetimeMs: orDefault(wire.settleLifetimeMs),
     unconfirmed: (wire.unconfirmed ?? []).map(memberFromWire),
-    forgotten: (wire.forgotten ?? []).map((id) => memberId(toU64(id))),
+    expired: (wire.expired ?? []).map((id) => memberId(toU64(id))),
   }
 }

@@ -13,6 +13,7 @@ import type { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
 import type { ConfState } from '../../raft/index.ts'
 import { type ClusterId, clusterId, logIndex, memberId, NO_MEMBER, term } from '../../types.ts'
+import { CONFIG_FORMAT } from '../../version.ts'
 import type { NewIdentity } from '../membership/introduce.ts'
 import { createLog } from '../storage/log-slots.ts'
 import {
@@ -66,7 +67,9 @@ export function initRestoredStorage(
   })
   const { format } = initial.identity
   if ((flags.alarms ?? []).length > 0 || flags.downgrade || format > 1) {
-    saveFlags(sql, { ...flags, version: STORAGE_FORMAT, format })
+    // Members of an older format would drop the cache lifetime, and disagree with the others.
+    const lifetime = format < CONFIG_FORMAT && { lifetimeVersion: 0 }
+    saveFlags(sql, { ...flags, ...lifetime, version: STORAGE_FORMAT, format })
   }
 }
 

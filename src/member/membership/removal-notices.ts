@@ -5,11 +5,14 @@
  * behind by a recovery.
  *
  * Settled writes must know which removed members may still serve reads. The list is therefore part
- * of the cluster's flags, and the leader records each confirmation in the log. The members of a
- * former cluster, and those removed before CONFIG_FORMAT, are listed only in the identity row.
+ * of the cluster's flags, and the leader records each confirmation in the log. If a member does not
+ * confirm, the leader stays awake until that member's last freshness check has expired, and records
+ * that instead. The members of a former cluster, and those removed before CONFIG_FORMAT, are listed
+ * only in the identity row.
  */
 import { contactInfo, type MemberInfo } from '../../cluster/membership.ts'
 import { encode } from '../../etcd/codec.ts'
+import { missingMemberWaitMs } from '../../etcd/settle.ts'
 import { ELECTION_TICKS, PIPELINE_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
@@ -18,6 +21,7 @@ import { Role } from '../../raft/index.ts'
 import type { BootId, ClusterId, MemberId } from '../../types.ts'
 import { CONFIG_FORMAT } from '../../version.ts'
 import type { Flags } from '../apply/flags.ts'
+import { departingMembers } from '../apply/settlement.ts'
 import { internalWrite, type PendingWrites } from '../proposal/pending-writes.ts'
 import { type FormerCluster, type Identity, saveIdentity } from '../storage/member-table.ts'
 import {
@@ -27,6 +31,9 @@ import {
   type PeerResponse,
   WIRE_VERSION,
 } from '../storage/peer-codec.ts'
+import type { BusyReason } from '../turn/awake-reason.ts'
+
+const { Method } = quorate.member
 
 /**
  * The maximum number of unnotified members that the identity lists per cluster. Beyond this, the
@@ -81,8 +88,8 @@ export class RemovalNotices {
   readonly #ports: Ports
   #formerClusters: readonly FormerCluster[]
   #inFlight = false
-  /** The members whose confirmation has been proposed but not yet applied. */
-  readonly #confirming = new Set<MemberId>()
+  /** The members for which an entry has been proposed but not yet applied. */
+  readonly #proposing = new Set<MemberId>()
   /**
    * The position of the next member to notify, counting back from the most recently removed. Each
    * incarnation starts at a different position, because it may end before its first notice times
@@ -91,8 +98,12 @@ export class RemovalNotices {
    */
   #next: number
   #notifyNow = true
+  /** The ticks that this member has led since the last removal. Unlike time, they cannot jump. */
+  #ticksSinceRemoval = 0
+  readonly #expiryTicks: number
 
-  constructor(host: RemovalNoticesHost, ports: Ports) {
+  constructor(host: RemovalNoticesHost, ports: Ports, tickMs: number) {
+    this.#expiryTicks = Math.ceil(missingMemberWaitMs() / tickMs) + 1
     this.#host = host
     this.#ports = ports
     this.#formerClusters = host.identity.formerClusters
@@ -127,9 +138,26 @@ export class RemovalNotices {
     else this.#save(withUnnotified({ ...identity, formerClusters: this.#formerClusters }, [member]))
     this.#notifyNow = true
     this.#next = 0
+    this.#ticksSinceRemoval = 0
+  }
+
+  busyReason(): BusyReason | null {
+    return this.#departing.length > 0 && this.#ticksSinceRemoval < this.#expiryTicks
+      ? 'removedMember'
+      : null
+  }
+
+  /** The removed members that may still serve data as fresh. Empty unless this is the leader. */
+  get #departing(): readonly MemberInfo[] {
+    const { role, flags } = this.#host
+    return role === Role.Leader ? departingMembers(flags.settlement) : []
   }
 
   tick(_now: number, tick: number): void {
+    const departing = this.#departing
+    this.#ticksSinceRemoval = departing.length > 0 ? this.#ticksSinceRemoval + 1 : 0
+    if (this.#ticksSinceRemoval >= this.#expiryTicks)
+      for (const { id } of departing) this.#propose('expireRemoval', id)
     if (this.#host.role !== Role.Leader || this.#inFlight) return
     if (tick % ELECTION_TICKS !== 0 && !this.#notifyNow) return
     this.#notifyNow = false
@@ -140,7 +168,7 @@ export class RemovalNotices {
   #notifyNext(): void {
     const pending = this.formerClusters.flatMap(({ cluster, unnotified }) =>
       unnotified
-        .filter(({ id }) => !this.#confirming.has(id))
+        .filter(({ id }) => !this.#proposing.has(id))
         .map((member) => ({ cluster, member })),
     )
     const next = pending.at(-1 - (this.#next % pending.length))
@@ -172,7 +200,7 @@ export class RemovalNotices {
 
   #onNotified(cluster: ClusterId, id: MemberId): void {
     if (this.#host.flags.settlement.unconfirmed.some((m) => m.id === id)) {
-      this.#proposeConfirmation(id)
+      this.#propose('confirmRemoval', id)
       return
     }
     this.#save(
@@ -182,16 +210,17 @@ export class RemovalNotices {
     )
   }
 
-  /** If the proposal fails, the member stays on the list and is notified again. */
-  #proposeConfirmation(member: MemberId): void {
-    this.#confirming.add(member)
+  /** If the proposal fails, the member stays on the list and the leader tries again. */
+  #propose(kind: 'confirmRemoval' | 'expireRemoval', member: MemberId): void {
+    if (this.#proposing.has(member)) return
+    this.#proposing.add(member)
     this.#host.writes.addInternal(
       internalWrite(this.#ports.random, {
-        method: quorate.member.Method.CONFIRM_REMOVAL,
-        body: encode('MemberForgetRequest', { ID: member }),
-        request: { kind: 'confirmRemoval', member },
+        method: kind === 'confirmRemoval' ? Method.CONFIRM_REMOVAL : Method.EXPIRE_REMOVAL,
+        body: encode('MemberRemoveRequest', { ID: member }),
+        request: { kind, member },
         deadline: this.#ports.clock.now() + PROPOSAL_TIMEOUT_MS,
-        reply: () => this.#confirming.delete(member),
+        reply: () => this.#proposing.delete(member),
       }),
     )
   }

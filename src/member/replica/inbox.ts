@@ -121,6 +121,12 @@ export class PeerInbox {
       const asleep = this.#host.sleeper.onSleepRequest(from, batch.sleep)
       return () => PeerResponse.encode({ ...this.#format.fields, asleep }).finish()
     }
+    if (batch.logEnd) {
+      if (batch.lease) this.#host.leases.onMessage(from, toU64(batch.boot), batch.lease)
+      const index = this.#host.freshness.reportLogEnd(logIndex(toNumber(batch.logEnd.applied)))
+      if (index === null) return 'incomplete log'
+      return () => PeerResponse.encode({ ...this.#format.fields, logEnd: { index } }).finish()
+    }
     if (batch.hash) {
       this.#onContact(from)
       const hash = this.#host.corruption.onRequest(batch.hash)

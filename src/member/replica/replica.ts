@@ -47,6 +47,7 @@ import { RemovalNotices } from '../membership/removal-notices.ts'
 import { SelfHosted } from '../membership/self-hosted.ts'
 import { CatchUp } from '../peer/catch-up.ts'
 import { Forwards } from '../peer/forwards.ts'
+import { Freshness } from '../peer/freshness.ts'
 import { Liveness } from '../peer/liveness.ts'
 import type { Peers } from '../peer/peers.ts'
 import { PastCommits } from '../proposal/past-commits.ts'
@@ -89,6 +90,7 @@ export class Replica {
   readonly writes = new PendingWrites()
   readonly pastCommits: PastCommits
   readonly reads: PendingReads
+  readonly freshness: Freshness
   readonly jobs: Jobs
   readonly pagePins: PagePins
   readonly hashes: HashRuns
@@ -162,6 +164,7 @@ export class Replica {
     this.forwards = new Forwards(this.boot)
     this.pastCommits = new PastCommits(sql, ports.clock)
     this.reads = new PendingReads(this.boot, ports.clock, () => this.turn(() => {}))
+    this.freshness = new Freshness(this, ports.clock)
     this.#logger = new Logger(ports.host, ports.clock)
     this.applyMeter = new ApplyMeter(this.counters, ports.clock, this.#logger)
     this.jobs = new Jobs(this.store, ports, (fn) => this.turn(fn))
@@ -200,7 +203,7 @@ export class Replica {
     this.changes = new ConfChanges(this, this.forwards, steadyTicks)
     this.joining = new Joining(this, ports, this.#options.clientURLs)
     this.selfHosted = new SelfHosted(this, ports.random, this.#options.machine)
-    this.removalNotices = new RemovalNotices(this, ports)
+    this.removalNotices = new RemovalNotices(this, ports, this.#options.tickMs)
     this.campaignTimer = new CampaignTimer(this, ports.random)
     this.inbox = new PeerInbox(this, owner, this.format, this.forwards, this.#logger)
     this.#tickTimer = new TickTimer(ports.clock, this.#options.tickMs)

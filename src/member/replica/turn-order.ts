@@ -86,7 +86,10 @@ export function serveAndSchedule(replica: Replica, now: number): void {
     if (jobs.ready) replica.runTurnSoon()
     return
   }
-  if (!store.restoring) reads.serve(applier.readable, store.revision)
+  if (!store.restoring) {
+    replica.freshness.serve()
+    reads.serve(applier.readable, store.revision)
+  }
   leases.serve()
   transfers.settle()
   jobs.endTurn()

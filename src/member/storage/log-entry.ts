@@ -54,7 +54,7 @@ export interface FormatRequest {
 export type SettlementRequest =
   | { readonly kind: 'setCacheLifetime'; readonly lifetimeMs: number }
   | { readonly kind: 'shortenSettleWait'; readonly lifetimeVersion: number }
-  | { readonly kind: 'forgetMember' | 'confirmRemoval'; readonly member: MemberId }
+  | { readonly kind: 'expireRemoval' | 'confirmRemoval'; readonly member: MemberId }
 
 export type FlagsRequest = AlarmRequest | DowngradeRequest | FormatRequest | SettlementRequest
 
@@ -79,7 +79,7 @@ const STATE_KINDS: Readonly<Record<StateRequest['kind'], true>> = {
   raiseFormat: true,
   setCacheLifetime: true,
   shortenSettleWait: true,
-  forgetMember: true,
+  expireRemoval: true,
   confirmRemoval: true,
   clusters: true,
 }
@@ -169,7 +169,7 @@ export function encodeEntry(p: Proposal, { retry, since }: RetryInfo, format: nu
       break
     case Method.SET_CACHE_LIFETIME:
     case Method.SHORTEN_SETTLE_WAIT:
-    case Method.MEMBER_FORGET:
+    case Method.EXPIRE_REMOVAL:
     case Method.CONFIRM_REMOVAL:
       wire.settlement = { method: p.method, body: p.body }
       break
@@ -280,10 +280,10 @@ export function decodeIfWrite(method: Method, body: Uint8Array): EntryRequest | 
       const { lifetimeVersion } = decodeMessage(quorate.member.SettleGoal, body)
       return { kind: 'shortenSettleWait', lifetimeVersion: toNumber(lifetimeVersion) }
     }
-    case Method.MEMBER_FORGET:
-      return { kind: 'forgetMember', member: memberId(decode('MemberForgetRequest', body).ID) }
+    case Method.EXPIRE_REMOVAL:
+      return { kind: 'expireRemoval', member: memberId(decode('MemberRemoveRequest', body).ID) }
     case Method.CONFIRM_REMOVAL:
-      return { kind: 'confirmRemoval', member: memberId(decode('MemberForgetRequest', body).ID) }
+      return { kind: 'confirmRemoval', member: memberId(decode('MemberRemoveRequest', body).ID) }
     default: {
       const op = decodeAuthOp(method, body)
       return op === null ? null : { kind: 'auth', op }

@@ -20,6 +20,7 @@ export type WakeReason =
   | 'hashComparison'
   | 'absentMember'
   | 'restartedLearner'
+  | 'laggingMember'
   | 'compactionDue'
   | 'selfHosted'
 
@@ -32,6 +33,7 @@ export type BusyReason =
   | 'storeMigration'
   | 'snapshotSend'
   | 'formerState'
+  | 'removedMember'
 
 /** Why a member goes to sleep. */
 export type SleepReason = 'idle' | 'leaderless'
@@ -56,6 +58,7 @@ export const WAKE_LABELS: Readonly<Record<WakeReason, string>> = {
   hashComparison: 'corruption check',
   absentMember: 'unreachable member',
   restartedLearner: 'restarted learner',
+  laggingMember: 'lagging member',
   compactionDue: 'compaction',
   selfHosted: 'self-hosted',
 }

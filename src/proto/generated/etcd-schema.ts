@@ -494,7 +494,6 @@ export interface Messages {
     readonly revision: bigint
     readonly clusterId: bigint
     readonly timeoutMs: number
-    readonly allowPartial: boolean
   }
   SettleMember: {
     readonly ID: bigint
@@ -508,7 +507,6 @@ export interface Messages {
     readonly complete: boolean
     readonly waitMs: number
     readonly members: readonly Messages['SettleMember'][]
-    readonly problem: string
   }
   GetCacheLifetimeRequest: {
   }
@@ -520,12 +518,6 @@ export interface Messages {
     readonly lifetimeMs: number
     readonly waitMs: number
     readonly version: bigint
-  }
-  MemberForgetRequest: {
-    readonly ID: bigint
-  }
-  MemberForgetResponse: {
-    readonly header?: Messages['ResponseHeader']
   }
   CampaignRequest: {
     readonly name: Uint8Array
@@ -1083,7 +1075,6 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'revision', number: 1, type: 'int64' },
     { name: 'cluster_id', number: 2, type: 'uint64' },
     { name: 'timeout_ms', number: 3, type: 'uint32' },
-    { name: 'allow_partial', number: 4, type: 'bool' },
   ],
   SettleMember: [
     { name: 'ID', number: 1, type: 'uint64' },
@@ -1097,7 +1088,6 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'complete', number: 2, type: 'bool' },
     { name: 'wait_ms', number: 3, type: 'uint32' },
     { name: 'members', number: 4, type: 'SettleMember', repeated: true },
-    { name: 'problem', number: 5, type: 'string' },
   ],
   GetCacheLifetimeRequest: [
   ],
@@ -1109,12 +1099,6 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'lifetime_ms', number: 2, type: 'uint32' },
     { name: 'wait_ms', number: 3, type: 'uint32' },
     { name: 'version', number: 4, type: 'uint64' },
-  ],
-  MemberForgetRequest: [
-    { name: 'ID', number: 1, type: 'uint64' },
-  ],
-  MemberForgetResponse: [
-    { name: 'header', number: 1, type: 'ResponseHeader' },
   ],
   CampaignRequest: [
     { name: 'name', number: 1, type: 'bytes' },

@@ -218,8 +218,8 @@ export namespace quorate {
             /** SHORTEN_SETTLE_WAIT value */
             SHORTEN_SETTLE_WAIT = 254,
 
-            /** MEMBER_FORGET value */
-            MEMBER_FORGET = 255,
+            /** EXPIRE_REMOVAL value */
+            EXPIRE_REMOVAL = 255,
 
             /** CONFIRM_REMOVAL value */
             CONFIRM_REMOVAL = 256,
@@ -2792,6 +2792,9 @@ export namespace quorate {
             /** CallResponse successor. */
             successor: number;
 
+            /** CallResponse stale. */
+            stale: boolean;
+
             /**
              * Encodes the specified CallResponse message. Does not implicitly {@link quorate.member.CallResponse.verify|verify} messages.
              * @param message CallResponse message or plain object to encode
@@ -2863,6 +2866,9 @@ export namespace quorate {
 
                 /** CallResponse successor */
                 successor?: (number|null);
+
+                /** CallResponse stale */
+                stale?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3947,6 +3953,9 @@ export namespace quorate {
             /** PeerBatch wipe. */
             wipe?: (quorate.member.Wipe.$Properties|null);
 
+            /** PeerBatch logEnd. */
+            logEnd?: (quorate.member.LogEndRequest.$Properties|null);
+
             /** PeerBatch wantsSnapshot. */
             wantsSnapshot: boolean;
 
@@ -3966,7 +3975,7 @@ export namespace quorate {
             maxFormat: number;
 
             /** PeerBatch request. */
-            request?: ("introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe");
+            request?: ("introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe"|"logEnd");
 
             /**
              * Encodes the specified PeerBatch message. Does not implicitly {@link quorate.member.PeerBatch.verify|verify} messages.
@@ -4028,6 +4037,9 @@ export namespace quorate {
                 /** PeerBatch wipe */
                 wipe?: (quorate.member.Wipe.$Properties|null);
 
+                /** PeerBatch logEnd */
+                logEnd?: (quorate.member.LogEndRequest.$Properties|null);
+
                 /** PeerBatch wantsSnapshot */
                 wantsSnapshot?: (boolean|null);
 
@@ -4047,7 +4059,7 @@ export namespace quorate {
                 maxFormat?: (number|null);
 
                 /** PeerBatch request */
-                request?: ("introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe");
+                request?: ("introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe"|"logEnd");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -4067,6 +4079,7 @@ export namespace quorate {
               sleep?: quorate.member.Sleep.$Shape|null;
               hash?: quorate.member.HashRequest.$Shape|null;
               wipe?: quorate.member.Wipe.$Shape|null;
+              logEnd?: quorate.member.LogEndRequest.$Shape|null;
               wantsSnapshot?: boolean|null;
               noState?: boolean|null;
               lease?: quorate.member.LeaseMessage.$Shape|null;
@@ -4075,8 +4088,122 @@ export namespace quorate {
               maxFormat?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ request?: undefined; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ request?: "introduce"; introduce: quorate.member.Introduce.$Shape; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ request?: "snapshot"; introduce?: null; snapshot: quorate.member.SnapshotStep.$Shape; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ request?: "uninitialized"; introduce?: null; snapshot?: null; uninitialized: quorate.member.CheckUninitialized.$Shape; sleep?: null; hash?: null; wipe?: null }|{ request?: "sleep"; introduce?: null; snapshot?: null; uninitialized?: null; sleep: quorate.member.Sleep.$Shape; hash?: null; wipe?: null }|{ request?: "hash"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash: quorate.member.HashRequest.$Shape; wipe?: null }|{ request?: "wipe"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe: quorate.member.Wipe.$Shape })
+              ({ request?: undefined; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null; logEnd?: null }|{ request?: "introduce"; introduce: quorate.member.Introduce.$Shape; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null; logEnd?: null }|{ request?: "snapshot"; introduce?: null; snapshot: quorate.member.SnapshotStep.$Shape; uninitialized?: null; sleep?: null; hash?: null; wipe?: null; logEnd?: null }|{ request?: "uninitialized"; introduce?: null; snapshot?: null; uninitialized: quorate.member.CheckUninitialized.$Shape; sleep?: null; hash?: null; wipe?: null; logEnd?: null }|{ request?: "sleep"; introduce?: null; snapshot?: null; uninitialized?: null; sleep: quorate.member.Sleep.$Shape; hash?: null; wipe?: null; logEnd?: null }|{ request?: "hash"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash: quorate.member.HashRequest.$Shape; wipe?: null; logEnd?: null }|{ request?: "wipe"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe: quorate.member.Wipe.$Shape; logEnd?: null }|{ request?: "logEnd"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null; logEnd: quorate.member.LogEndRequest.$Shape })
             );
+        }
+
+        /**
+         * Properties of a LogEndRequest.
+         * @deprecated Use quorate.member.LogEndRequest.$Properties instead.
+         */
+        interface ILogEndRequest extends quorate.member.LogEndRequest.$Properties {
+        }
+
+        /** Represents a LogEndRequest. */
+        class LogEndRequest {
+
+            /**
+             * Constructs a new LogEndRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: quorate.member.LogEndRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LogEndRequest applied. */
+            applied: (number|Long);
+
+            /**
+             * Encodes the specified LogEndRequest message. Does not implicitly {@link quorate.member.LogEndRequest.verify|verify} messages.
+             * @param message LogEndRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: quorate.member.LogEndRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LogEndRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {quorate.member.LogEndRequest & quorate.member.LogEndRequest.$Shape} LogEndRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.LogEndRequest & quorate.member.LogEndRequest.$Shape;
+        }
+
+        namespace LogEndRequest {
+
+            /** Properties of a LogEndRequest. */
+            interface $Properties {
+
+                /** LogEndRequest applied */
+                applied?: (number|Long|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LogEndRequest. */
+            type $Shape = quorate.member.LogEndRequest.$Properties;
+        }
+
+        /**
+         * Properties of a LogEnd.
+         * @deprecated Use quorate.member.LogEnd.$Properties instead.
+         */
+        interface ILogEnd extends quorate.member.LogEnd.$Properties {
+        }
+
+        /** Represents a LogEnd. */
+        class LogEnd {
+
+            /**
+             * Constructs a new LogEnd.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: quorate.member.LogEnd.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LogEnd index. */
+            index: (number|Long);
+
+            /**
+             * Encodes the specified LogEnd message. Does not implicitly {@link quorate.member.LogEnd.verify|verify} messages.
+             * @param message LogEnd message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: quorate.member.LogEnd.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LogEnd message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {quorate.member.LogEnd & quorate.member.LogEnd.$Shape} LogEnd
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.LogEnd & quorate.member.LogEnd.$Shape;
+        }
+
+        namespace LogEnd {
+
+            /** Properties of a LogEnd. */
+            interface $Properties {
+
+                /** LogEnd index */
+                index?: (number|Long|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LogEnd. */
+            type $Shape = quorate.member.LogEnd.$Properties;
         }
 
         /**
@@ -5193,8 +5320,8 @@ export namespace quorate {
             /** Flags unconfirmed. */
             unconfirmed: quorate.member.Member.$Properties[];
 
-            /** Flags forgotten. */
-            forgotten: (number|Long)[];
+            /** Flags expired. */
+            expired: (number|Long)[];
 
             /**
              * Encodes the specified Flags message. Does not implicitly {@link quorate.member.Flags.verify|verify} messages.
@@ -5244,8 +5371,8 @@ export namespace quorate {
                 /** Flags unconfirmed */
                 unconfirmed?: (quorate.member.Member.$Properties[]|null);
 
-                /** Flags forgotten */
-                forgotten?: ((number|Long)[]|null);
+                /** Flags expired */
+                expired?: ((number|Long)[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -5688,6 +5815,9 @@ export namespace quorate {
             /** PeerResponse hash. */
             hash?: (quorate.member.HashResponse.$Properties|null);
 
+            /** PeerResponse logEnd. */
+            logEnd?: (quorate.member.LogEnd.$Properties|null);
+
             /** PeerResponse maxFormat. */
             maxFormat: number;
 
@@ -5765,6 +5895,9 @@ export namespace quorate {
 
                 /** PeerResponse hash */
                 hash?: (quorate.member.HashResponse.$Properties|null);
+
+                /** PeerResponse logEnd */
+                logEnd?: (quorate.member.LogEnd.$Properties|null);
 
                 /** PeerResponse maxFormat */
                 maxFormat?: (number|null);

@@ -100,7 +100,7 @@ export const quorate = $root.quorate = (() => {
          * @property {number} GET_CACHE_LIFETIME=252 GET_CACHE_LIFETIME value
          * @property {number} SET_CACHE_LIFETIME=253 SET_CACHE_LIFETIME value
          * @property {number} SHORTEN_SETTLE_WAIT=254 SHORTEN_SETTLE_WAIT value
-         * @property {number} MEMBER_FORGET=255 MEMBER_FORGET value
+         * @property {number} EXPIRE_REMOVAL=255 EXPIRE_REMOVAL value
          * @property {number} CONFIRM_REMOVAL=256 CONFIRM_REMOVAL value
          * @property {number} HISTORY=270 HISTORY value
          * @property {number} ROLLBACK=271 ROLLBACK value
@@ -176,7 +176,7 @@ export const quorate = $root.quorate = (() => {
             values[valuesById[252] = "GET_CACHE_LIFETIME"] = 252;
             values[valuesById[253] = "SET_CACHE_LIFETIME"] = 253;
             values[valuesById[254] = "SHORTEN_SETTLE_WAIT"] = 254;
-            values[valuesById[255] = "MEMBER_FORGET"] = 255;
+            values[valuesById[255] = "EXPIRE_REMOVAL"] = 255;
             values[valuesById[256] = "CONFIRM_REMOVAL"] = 256;
             values[valuesById[270] = "HISTORY"] = 270;
             values[valuesById[271] = "ROLLBACK"] = 271;
@@ -6884,6 +6884,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|null} [minRevisionMs] CallResponse minRevisionMs
              * @property {string|null} [user] CallResponse user
              * @property {number|null} [successor] CallResponse successor
+             * @property {boolean|null} [stale] CallResponse stale
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -7044,6 +7045,14 @@ export const quorate = $root.quorate = (() => {
             CallResponse.prototype.successor = 0;
 
             /**
+             * CallResponse stale.
+             * @member {boolean} stale
+             * @memberof quorate.member.CallResponse
+             * @instance
+             */
+            CallResponse.prototype.stale = false;
+
+            /**
              * Encodes the specified CallResponse message. Does not implicitly {@link quorate.member.CallResponse.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.CallResponse
@@ -7091,6 +7100,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 44, wireType 2 =*/354).string(message.user);
                 if (message.successor != null && $Object.hasOwnProperty.call(message, "successor") && message.successor !== 0)
                     writer.uint32(/* id 160, wireType 0 =*/1280).uint32(message.successor);
+                if (message.stale != null && $Object.hasOwnProperty.call(message, "stale") && message.stale !== false)
+                    writer.uint32(/* id 250, wireType 0 =*/2000).bool(message.stale);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7277,6 +7288,15 @@ export const quorate = $root.quorate = (() => {
                                 message.successor = value;
                             else
                                 delete message.successor;
+                            continue;
+                        }
+                    case 250: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.stale = value;
+                            else
+                                delete message.stale;
                             continue;
                         }
                     }
@@ -10089,13 +10109,14 @@ export const quorate = $root.quorate = (() => {
              * @property {quorate.member.Sleep.$Properties|null} [sleep] PeerBatch sleep
              * @property {quorate.member.HashRequest.$Properties|null} [hash] PeerBatch hash
              * @property {quorate.member.Wipe.$Properties|null} [wipe] PeerBatch wipe
+             * @property {quorate.member.LogEndRequest.$Properties|null} [logEnd] PeerBatch logEnd
              * @property {boolean|null} [wantsSnapshot] PeerBatch wantsSnapshot
              * @property {boolean|null} [noState] PeerBatch noState
              * @property {quorate.member.LeaseMessage.$Properties|null} [lease] PeerBatch lease
              * @property {string|null} [colo] PeerBatch colo
              * @property {quorate.member.Removal.$Properties|null} [removal] PeerBatch removal
              * @property {number|null} [maxFormat] PeerBatch maxFormat
-             * @property {"introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe"} [request] PeerBatch request
+             * @property {"introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe"|"logEnd"} [request] PeerBatch request
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -10122,6 +10143,7 @@ export const quorate = $root.quorate = (() => {
              *   sleep?: quorate.member.Sleep.$Shape|null;
              *   hash?: quorate.member.HashRequest.$Shape|null;
              *   wipe?: quorate.member.Wipe.$Shape|null;
+             *   logEnd?: quorate.member.LogEndRequest.$Shape|null;
              *   wantsSnapshot?: boolean|null;
              *   noState?: boolean|null;
              *   lease?: quorate.member.LeaseMessage.$Shape|null;
@@ -10130,7 +10152,7 @@ export const quorate = $root.quorate = (() => {
              *   maxFormat?: number|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
-             *   ({ request?: undefined; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ request?: "introduce"; introduce: quorate.member.Introduce.$Shape; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ request?: "snapshot"; introduce?: null; snapshot: quorate.member.SnapshotStep.$Shape; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ request?: "uninitialized"; introduce?: null; snapshot?: null; uninitialized: quorate.member.CheckUninitialized.$Shape; sleep?: null; hash?: null; wipe?: null }|{ request?: "sleep"; introduce?: null; snapshot?: null; uninitialized?: null; sleep: quorate.member.Sleep.$Shape; hash?: null; wipe?: null }|{ request?: "hash"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash: quorate.member.HashRequest.$Shape; wipe?: null }|{ request?: "wipe"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe: quorate.member.Wipe.$Shape })
+             *   ({ request?: undefined; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null; logEnd?: null }|{ request?: "introduce"; introduce: quorate.member.Introduce.$Shape; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null; logEnd?: null }|{ request?: "snapshot"; introduce?: null; snapshot: quorate.member.SnapshotStep.$Shape; uninitialized?: null; sleep?: null; hash?: null; wipe?: null; logEnd?: null }|{ request?: "uninitialized"; introduce?: null; snapshot?: null; uninitialized: quorate.member.CheckUninitialized.$Shape; sleep?: null; hash?: null; wipe?: null; logEnd?: null }|{ request?: "sleep"; introduce?: null; snapshot?: null; uninitialized?: null; sleep: quorate.member.Sleep.$Shape; hash?: null; wipe?: null; logEnd?: null }|{ request?: "hash"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash: quorate.member.HashRequest.$Shape; wipe?: null; logEnd?: null }|{ request?: "wipe"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe: quorate.member.Wipe.$Shape; logEnd?: null }|{ request?: "logEnd"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null; logEnd: quorate.member.LogEndRequest.$Shape })
              * )} quorate.member.PeerBatch.$Shape
              */
 
@@ -10247,6 +10269,14 @@ export const quorate = $root.quorate = (() => {
             PeerBatch.prototype.wipe = null;
 
             /**
+             * PeerBatch logEnd.
+             * @member {quorate.member.LogEndRequest.$Properties|null|undefined} logEnd
+             * @memberof quorate.member.PeerBatch
+             * @instance
+             */
+            PeerBatch.prototype.logEnd = null;
+
+            /**
              * PeerBatch wantsSnapshot.
              * @member {boolean} wantsSnapshot
              * @memberof quorate.member.PeerBatch
@@ -10299,12 +10329,12 @@ export const quorate = $root.quorate = (() => {
 
             /**
              * PeerBatch request.
-             * @member {"introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe"|undefined} request
+             * @member {"introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe"|"logEnd"|undefined} request
              * @memberof quorate.member.PeerBatch
              * @instance
              */
             $Object.defineProperty(PeerBatch.prototype, "request", {
-                get: $util.oneOfGetter($oneOfFields = ["introduce", "snapshot", "uninitialized", "sleep", "hash", "wipe"]),
+                get: $util.oneOfGetter($oneOfFields = ["introduce", "snapshot", "uninitialized", "sleep", "hash", "wipe", "logEnd"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -10361,6 +10391,8 @@ export const quorate = $root.quorate = (() => {
                     $root.quorate.member.Wipe.encode(message.wipe, writer.uint32(/* id 50, wireType 2 =*/402).fork(), _depth + 1).ldelim();
                 if (message.maxFormat != null && $Object.hasOwnProperty.call(message, "maxFormat") && message.maxFormat !== 0)
                     writer.uint32(/* id 90, wireType 0 =*/720).uint32(message.maxFormat);
+                if (message.logEnd != null && $Object.hasOwnProperty.call(message, "logEnd"))
+                    $root.quorate.member.LogEndRequest.encode(message.logEnd, writer.uint32(/* id 250, wireType 2 =*/2002).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -10500,6 +10532,13 @@ export const quorate = $root.quorate = (() => {
                             message.request = "wipe";
                             continue;
                         }
+                    case 250: {
+                            if (wireType !== 2)
+                                break;
+                            message.logEnd = $root.quorate.member.LogEndRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.logEnd);
+                            message.request = "logEnd";
+                            continue;
+                        }
                     case 10: {
                             if (wireType !== 0)
                                 break;
@@ -10566,6 +10605,278 @@ export const quorate = $root.quorate = (() => {
             };
 
             return PeerBatch;
+        })();
+
+        member.LogEndRequest = (function() {
+
+            /**
+             * Properties of a LogEndRequest.
+             * @typedef {Object} quorate.member.LogEndRequest.$Properties
+             * @property {number|Long|null} [applied] LogEndRequest applied
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a LogEndRequest.
+             * @memberof quorate.member
+             * @interface ILogEndRequest
+             * @augments quorate.member.LogEndRequest.$Properties
+             * @deprecated Use quorate.member.LogEndRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a LogEndRequest.
+             * @typedef {quorate.member.LogEndRequest.$Properties} quorate.member.LogEndRequest.$Shape
+             */
+
+            /**
+             * Constructs a new LogEndRequest.
+             * @memberof quorate.member
+             * @classdesc Represents a LogEndRequest.
+             * @constructor
+             * @param {quorate.member.LogEndRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const LogEndRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * LogEndRequest applied.
+             * @member {number|Long} applied
+             * @memberof quorate.member.LogEndRequest
+             * @instance
+             */
+            LogEndRequest.prototype.applied = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified LogEndRequest message. Does not implicitly {@link quorate.member.LogEndRequest.verify|verify} messages.
+             * @function encode
+             * @memberof quorate.member.LogEndRequest
+             * @static
+             * @param {quorate.member.LogEndRequest.$Properties} message LogEndRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            LogEndRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.applied != null && $Object.hasOwnProperty.call(message, "applied") && (typeof message.applied === "object" ? message.applied.low || message.applied.high : message.applied !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.applied);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a LogEndRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof quorate.member.LogEndRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {quorate.member.LogEndRequest & quorate.member.LogEndRequest.$Shape} LogEndRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            LogEndRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.quorate.member.LogEndRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.applied = value;
+                            else
+                                delete message.applied;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return LogEndRequest;
+        })();
+
+        member.LogEnd = (function() {
+
+            /**
+             * Properties of a LogEnd.
+             * @typedef {Object} quorate.member.LogEnd.$Properties
+             * @property {number|Long|null} [index] LogEnd index
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a LogEnd.
+             * @memberof quorate.member
+             * @interface ILogEnd
+             * @augments quorate.member.LogEnd.$Properties
+             * @deprecated Use quorate.member.LogEnd.$Properties instead.
+             */
+
+            /**
+             * Shape of a LogEnd.
+             * @typedef {quorate.member.LogEnd.$Properties} quorate.member.LogEnd.$Shape
+             */
+
+            /**
+             * Constructs a new LogEnd.
+             * @memberof quorate.member
+             * @classdesc Represents a LogEnd.
+             * @constructor
+             * @param {quorate.member.LogEnd.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const LogEnd = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * LogEnd index.
+             * @member {number|Long} index
+             * @memberof quorate.member.LogEnd
+             * @instance
+             */
+            LogEnd.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified LogEnd message. Does not implicitly {@link quorate.member.LogEnd.verify|verify} messages.
+             * @function encode
+             * @memberof quorate.member.LogEnd
+             * @static
+             * @param {quorate.member.LogEnd.$Properties} message LogEnd message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            LogEnd.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.index);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a LogEnd message from the specified reader or buffer.
+             * @function decode
+             * @memberof quorate.member.LogEnd
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {quorate.member.LogEnd & quorate.member.LogEnd.$Shape} LogEnd
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            LogEnd.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.quorate.member.LogEnd();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.index = value;
+                            else
+                                delete message.index;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return LogEnd;
         })();
 
         member.Removal = (function() {
@@ -13486,7 +13797,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|null} [cacheLifetimeMs] Flags cacheLifetimeMs
              * @property {number|null} [settleLifetimeMs] Flags settleLifetimeMs
              * @property {Array.<quorate.member.Member.$Properties>|null} [unconfirmed] Flags unconfirmed
-             * @property {Array.<number|Long>|null} [forgotten] Flags forgotten
+             * @property {Array.<number|Long>|null} [expired] Flags expired
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -13514,7 +13825,7 @@ export const quorate = $root.quorate = (() => {
             const Flags = function (properties) {
                 this.alarms = [];
                 this.unconfirmed = [];
-                this.forgotten = [];
+                this.expired = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -13586,12 +13897,12 @@ export const quorate = $root.quorate = (() => {
             Flags.prototype.unconfirmed = $util.emptyArray;
 
             /**
-             * Flags forgotten.
-             * @member {Array.<number|Long>} forgotten
+             * Flags expired.
+             * @member {Array.<number|Long>} expired
              * @memberof quorate.member.Flags
              * @instance
              */
-            Flags.prototype.forgotten = $util.emptyArray;
+            Flags.prototype.expired = $util.emptyArray;
 
             /**
              * Encodes the specified Flags message. Does not implicitly {@link quorate.member.Flags.verify|verify} messages.
@@ -13627,8 +13938,8 @@ export const quorate = $root.quorate = (() => {
                 if (message.unconfirmed != null && message.unconfirmed.length)
                     for (let i = 0; i < message.unconfirmed.length; ++i)
                         $root.quorate.member.Member.encode(message.unconfirmed[i], writer.uint32(/* id 253, wireType 2 =*/2026).fork(), _depth + 1).ldelim();
-                if (message.forgotten != null && message.forgotten.length)
-                    writer.uint32(/* id 254, wireType 2 =*/2034).fixed64s(message.forgotten);
+                if (message.expired != null && message.expired.length)
+                    writer.uint32(/* id 254, wireType 2 =*/2034).fixed64s(message.expired);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13745,16 +14056,16 @@ export const quorate = $root.quorate = (() => {
                         }
                     case 254: {
                             if (wireType === 2) {
-                                if (!(message.forgotten && message.forgotten.length))
-                                    message.forgotten = [];
-                                reader.fixed64s(message.forgotten);
+                                if (!(message.expired && message.expired.length))
+                                    message.expired = [];
+                                reader.fixed64s(message.expired);
                                 continue;
                             }
                             if (wireType !== 1)
                                 break;
-                            if (!(message.forgotten && message.forgotten.length))
-                                message.forgotten = [];
-                            message.forgotten.push(reader.fixed64());
+                            if (!(message.expired && message.expired.length))
+                                message.expired = [];
+                            message.expired.push(reader.fixed64());
                             continue;
                         }
                     }
@@ -14736,6 +15047,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [storage] PeerResponse storage
              * @property {string|null} [colo] PeerResponse colo
              * @property {quorate.member.HashResponse.$Properties|null} [hash] PeerResponse hash
+             * @property {quorate.member.LogEnd.$Properties|null} [logEnd] PeerResponse logEnd
              * @property {number|null} [maxFormat] PeerResponse maxFormat
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -14906,6 +15218,14 @@ export const quorate = $root.quorate = (() => {
             PeerResponse.prototype.hash = null;
 
             /**
+             * PeerResponse logEnd.
+             * @member {quorate.member.LogEnd.$Properties|null|undefined} logEnd
+             * @memberof quorate.member.PeerResponse
+             * @instance
+             */
+            PeerResponse.prototype.logEnd = null;
+
+            /**
              * PeerResponse maxFormat.
              * @member {number} maxFormat
              * @memberof quorate.member.PeerResponse
@@ -14975,6 +15295,8 @@ export const quorate = $root.quorate = (() => {
                     $root.quorate.member.HashResponse.encode(message.hash, writer.uint32(/* id 41, wireType 2 =*/330).fork(), _depth + 1).ldelim();
                 if (message.maxFormat != null && $Object.hasOwnProperty.call(message, "maxFormat") && message.maxFormat !== 0)
                     writer.uint32(/* id 90, wireType 0 =*/720).uint32(message.maxFormat);
+                if (message.logEnd != null && $Object.hasOwnProperty.call(message, "logEnd"))
+                    $root.quorate.member.LogEnd.encode(message.logEnd, writer.uint32(/* id 250, wireType 2 =*/2002).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -15152,6 +15474,12 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 2)
                                 break;
                             message.hash = $root.quorate.member.HashResponse.decode(reader, reader.size(), $undefined, _depth + 1, message.hash);
+                            continue;
+                        }
+                    case 250: {
+                            if (wireType !== 2)
+                                break;
+                            message.logEnd = $root.quorate.member.LogEnd.decode(reader, reader.size(), $undefined, _depth + 1, message.logEnd);
                             continue;
                         }
                     case 90: {

@@ -11,7 +11,7 @@ import type { RoutingScope } from './caller.ts'
 import type { ClusterLocation } from './cluster-locations.ts'
 import { backoffMs, failOver, type MemberAttempt, type RetryPolicy } from './failover.ts'
 import { decisiveMembers, type MemberAddress } from './member-addresses.ts'
-import { MIN_ATTEMPT_MS, sendToMember } from './member-call.ts'
+import { hasFailedRecently, MIN_ATTEMPT_MS, sendToMember } from './member-call.ts'
 
 const RETRIES: RetryPolicy = { maxAttempts: 4, pauseMs: backoffMs }
 
@@ -49,8 +49,12 @@ export async function callWithFailover(
   const attempts = new CallAttempts(call, addresses, firstSentAt)
   // Other calls must not be able to use up the retries that keep leases alive.
   const time = { deadline, caller, budgetKey: laneOf(call) === 'keepalives' ? null : location.key }
+  /** The first stale response to a cache refresh. It is returned if no member has a better one. */
+  let stale: Stop | undefined
   const result = await failOver(addresses, RETRIES, time, async (attempt) => {
     const { address, losses } = attempt
+    // Without a quorum, every refresh would otherwise visit every member.
+    if (stale && (losses > 0 || hasFailedRecently(address, laneOf(call)))) return 'next'
     const budget = attemptTimeout(attempt)
     // From the third attempt on, send the call in its own batch. This way, other calls are not lost
     // if this call is what crashes the member.
@@ -67,9 +71,16 @@ export async function callWithFailover(
     if ('worked' in outcome && outcome.worked) {
       time.deadline = Math.max(time.deadline, Date.now() + PROPOSAL_TIMEOUT_MS)
     }
-    return attempts.onOutcome(outcome, address)
+    if (outcome.kind !== 'responded' || !outcome.response.stale)
+      return attempts.onOutcome(outcome, address)
+    // Leave time to return this response if the other members hang.
+    if (!stale) time.deadline = (Date.now() + time.deadline) / 2
+    stale ??= { response: outcome.response, address }
+    return 'next'
   })
-  return { ...(result ?? attempts.finalResult()), maybeApplied: attempts.maybeApplied }
+  const isUnserved = result === null || result.response.code === Code.Unavailable
+  const best = (isUnserved ? stale : undefined) ?? result ?? attempts.finalResult()
+  return { ...best, maybeApplied: attempts.maybeApplied }
 }
 
 /**

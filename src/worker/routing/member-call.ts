@@ -73,11 +73,8 @@ export function rankMembers(
   const leader = leaders.get(key)
   // Fast path for local development, where the leader is nearly always the first member.
   if (point === null && breaker.isClosed && addresses[0]?.name === leader) return addresses
-  const now = Date.now()
-  const names = ({ object }: MemberAddress): string[] =>
-    lane === null ? [object] : [object, laneKey(object, lane)]
   const rank = (address: MemberAddress): number[] => [
-    names(address).some((name) => breaker.isOpen(name, now)) ? 1 : 0,
+    hasFailedRecently(address, lane) ? 1 : 0,
     point ? distance(point, address.region) : 0,
     address.name === leader || address.object === leader ? 0 : 1,
   ]
@@ -91,8 +88,18 @@ export function rankMembers(
       return 0
     })
     .map(({ address }) => address)
-  if (order[0]) for (const name of names(order[0])) breaker.tryHalfOpen(name, now)
+  if (order[0])
+    for (const name of breakerKeys(order[0], lane)) breaker.tryHalfOpen(name, Date.now())
   return order
+}
+
+/** Reports whether a member's backoff is still running, in general or in `lane`. */
+export function hasFailedRecently(address: MemberAddress, lane: Lane | null): boolean {
+  return breakerKeys(address, lane).some((name) => breaker.isOpen(name, Date.now()))
+}
+
+function breakerKeys({ object }: MemberAddress, lane: Lane | null): string[] {
+  return lane === null ? [object] : [object, laneKey(object, lane)]
 }
 
 /** Makes one attempt and returns its outcome. `unbatched` sends the call in its own batch. */
@@ -203,7 +210,8 @@ function recordHealth(
     breaker.onSuccess(address.object)
     // A partitioned member waits for its peers until the timeout, and then reports an error.
     const isUnavailable = outcome.response.unknown || outcome.response.code === Code.Unavailable
-    if (!isUnavailable) breaker.onSuccess(lane)
+    if (outcome.response.stale) breaker.onFailure(lane, now)
+    else if (!isUnavailable) breaker.onSuccess(lane)
     else if (hadEnoughTime && now - startedAt >= MIN_ATTEMPT_MS / 2) breaker.onFailure(lane, now)
   }
 }

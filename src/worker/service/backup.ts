@@ -105,6 +105,7 @@ export async function pinSnapshot(
       type: type ?? 0,
     })),
     downgrade: wire.flags?.downgrade ?? '',
+    cacheLifetimeMs: toNumber(wire.flags?.lifetimeVersion) > 0 ? wire.flags?.cacheLifetimeMs : null,
     index,
     term: term(toNumber(wire.term)),
     compacted: revision(toNumber(wire.compacted)),

@@ -3,8 +3,8 @@
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { decode, encode, type Messages } from '../../etcd/codec.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'
-import { decodeSetCacheLifetime, settleWaitMs } from '../../etcd/settle.ts'
-import { MAX_CALL_TIMEOUT_MS, MAX_MEMBERS } from '../../limits.ts'
+import { decodeSetCacheLifetime, missingMemberWaitMs, settleWaitMs } from '../../etcd/settle.ts'
+import { MAX_CALL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../../proto/int64.ts'
 import { type CallContext, DEFAULT_OPTIONS } from '../context/context.ts'
@@ -20,7 +20,7 @@ const { SettleGoal, SettleStatus } = quorate.member
 type Goal = quorate.member.ISettleGoal
 type SettleMember = Messages['SettleMember']
 
-/** Waits until every member serves a revision. The caller then has to wait for the caches. */
+/** Waits for the members to serve a revision, and returns how much longer the caller must wait. */
 export async function settle(
   message: Uint8Array,
   { context }: RunningCall,
@@ -33,13 +33,8 @@ export async function settle(
       `quorate: cannot settle revision ${request.revision}: pass the revision of a write`,
     )
   const goal = { revision, cluster: fromU64(request.clusterId) }
-  const result = await awaitMembers(goal, `revision ${revision}`, context, request.timeoutMs)
-  const { header, members, waitMs, problem } = result
-  if (problem === null)
-    return { message: encode('SettleResponse', { header, members, complete: true, waitMs }) }
-  const error = Errors.notSettled(problem)
-  if (!request.allowPartial) throw error
-  return { message: encode('SettleResponse', { header, members, problem: error.message }) }
+  const response = await awaitMembers(goal, `revision ${revision}`, context, request.timeoutMs)
+  return { message: encode('SettleResponse', response) }
 }
 
 /**
@@ -61,12 +56,8 @@ export async function setCacheLifetime(
   const { header, lifetimeMs, waitMs, version } = decode('CacheLifetimeResponse', message)
   if (waitMs === settleWaitMs(lifetimeMs)) return { message }
   const goal = { cluster: fromU64(header?.clusterId ?? 0n), lifetimeVersion: Number(version) }
-  const { problem } = await awaitMembers(goal, 'the new lifetime', context)
-  if (problem !== null)
-    throw Errors.notSettled(
-      `${problem}. The change is committed, but settled writes keep their longer wait until you repeat this call`,
-    )
-  await pause(waitMs, signal)
+  const members = await awaitMembers(goal, 'the new lifetime', context)
+  await pause(members.waitMs, signal)
   // The caller's token may have expired by now, so the edge makes this call itself.
   const body = SettleGoal.encode(goal).finish()
   const call = buildCall(Method.SHORTEN_SETTLE_WAIT, body, true, DEFAULT_OPTIONS)
@@ -78,7 +69,7 @@ function anyMember(context: CallContext): MemberClient {
   return context.ports.client({ ...context.target, member: null }, context)
 }
 
-/** Polls the members. `problem` is null if all have reached the goal, which `subject` names. */
+/** Polls the members. Throws if none has reached the goal, which `subject` names. */
 async function awaitMembers(goal: Goal, subject: string, context: CallContext, requestedMs = 0) {
   const { options } = context
   const timeoutMs = Math.min(
@@ -88,10 +79,15 @@ async function awaitMembers(goal: Goal, subject: string, context: CallContext, r
   )
   const body = SettleGoal.encode({ ...goal, timeoutMs }).finish()
   const call = { ...buildCall(Method.SETTLE, body, false, options), minRevision: 0 }
-  // The poll ends by itself at the timeout, and then names the missing members.
+  // The poll ends by itself at the timeout, even if members are missing.
   const status = SettleStatus.decode(bodyOrThrow(await callMember(anyMember(context), call, false)))
   const [expected, cluster] = [toU64(goal.cluster), toU64(status.cluster)]
   if (expected !== 0n && expected !== cluster) throw Errors.clusterChanged()
+  const revision = toNumber(status.revision)
+  if (!status.reached)
+    throw Errors.notSettled(
+      `${subject} has not reached any member. The latest known revision is ${revision}`,
+    )
   const confirmed = new Set(status.confirmed.map((id) => toU64(id)))
   const describe = (member: quorate.member.IMember, removed: boolean): SettleMember => {
     const ID = toU64(member.id)
@@ -105,24 +101,10 @@ async function awaitMembers(goal: Goal, subject: string, context: CallContext, r
   const header = {
     clusterId: cluster,
     memberId: toU64(status.member),
-    revision: toNumber(status.revision),
+    revision,
     raftTerm: toNumber(status.term),
   }
-  const problem = status.reached
-    ? describeMissing(subject, members)
-    : `${subject} has not reached any member. The latest known revision is ${header.revision}`
-  return { header, members, waitMs: status.waitMs, problem }
-}
-
-/** Names the members that have not confirmed, or returns null if there are none. */
-function describeMissing(subject: string, members: readonly SettleMember[]): string | null {
-  const missing = members.filter(({ reached }) => !reached)
-  if (missing.length === 0) return null
-  const names = missing.slice(0, MAX_MEMBERS).map(({ name }) => name)
-  if (missing.length > MAX_MEMBERS) names.push(`and ${missing.length - MAX_MEMBERS} more`)
-  const problem = `${subject} has not reached ${names.join(', ')}`
-  const removed = missing.find((member) => member.removed)
-  if (removed === undefined) return problem
-  const command = `quorate member forget ${removed.ID.toString(16)}`
-  return `${problem}. ${removed.name} was removed but has not confirmed it. If it is permanently gone, run "${command}"`
+  const complete = members.every(({ reached }) => reached)
+  const waitMs = status.waitMs + (complete ? 0 : missingMemberWaitMs())
+  return { header, members, complete, waitMs }
 }

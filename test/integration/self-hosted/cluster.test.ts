@@ -84,7 +84,6 @@ test.concurrent('three machines with a shared secret form a cluster, survive a c
   await call(m1.url, '/v3/cluster/member/remove', { ID: member?.ID })
   expect(await fourth.exited).toBe(0)
   // The member may have exited before it could confirm its removal.
-  await call(m1.url, '/v3/cluster/member/forget', { ID: member?.ID })
   expect(await waitFor(async () => (await settle(m1.url)) === 'm1,m2,m3', 60_000)).toBe(true)
   expect(
     await m4.run('--peer-secret-file', secret).exited,

@@ -1,12 +1,11 @@
 /** Ranges with the `quorate_cache` extension. */
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { DEFAULT_CACHE_LIFETIME_MS } from '../../../src/limits.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
-import { plantPutBug } from '../../harness/apply-bug.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { bytes } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { get, manyPuts, put } from '../../harness/requests.ts'
+import { get, manyPuts } from '../../harness/requests.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
 function createCluster(): Cluster {
@@ -75,48 +74,4 @@ test('a range that takes several slices is compared to its end', () => {
   expect(fill(m1, copy).keys).toBe('unchanged')
   m1.put('k9/99')
   expect(fill(m1, copy).keys).toBeGreaterThan(0)
-})
-
-test('after a sleep and an eviction, any member serves a fill without a message', () => {
-  const cluster = createCluster()
-  cluster.m1.put('k1')
-  cluster.sleep()
-  cluster.evict()
-  const { messages } = cluster
-  for (const member of cluster.members) expect(fill(member).keys).toBe(1)
-  cluster.run(5000)
-  expect(cluster.messages).toBe(messages)
-  // At a higher version, a new isolate would make a second call to fetch the membership.
-  expect(cluster.m1.instance.membersVersion).toBe(0)
-})
-
-test('a member that is not current does not serve a fill without a quorum', () => {
-  const { m1, leader } = createCluster()
-  m1.put('k1')
-  leader.partition()
-  leader.send(put('k2'))
-  leader.restart()
-  expect(leader.tryCall(fillCall())?.code).toBeGreaterThan(0)
-  expect(leader.liveReplica.isCurrent).toBe(false)
-})
-
-test('a member that is joining does not serve a fill', () => {
-  const { m1 } = createCluster()
-  m1.put('k1')
-  vi.spyOn(m1.liveReplica.joining, 'started', 'get').mockReturnValue(false)
-  expect(m1.tryCall(fillCall())).toMatchObject({ reason: 'catchingUp' })
-})
-
-test('a member in safe mode serves serializable reads, but no fill', () => {
-  const cluster = createCluster()
-  const { m1 } = cluster
-  m1.put('k1')
-  plantPutBug(cluster)
-  m1.send(put('poison'))
-  for (let i = 0; i < 100 && !m1.replica?.safeMode.isActive; i++) {
-    for (const member of cluster.members) member.send(get('k1'))
-    cluster.run(500)
-  }
-  expect(m1.get('k1', { serializable: true })).toBe('v')
-  expect(m1.tryCall(fillCall())).toMatchObject({ reason: 'safeMode' })
 })

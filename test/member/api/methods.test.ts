@@ -14,6 +14,7 @@ const WITHOUT_HANDLER = [
   'HOLD',
   'AUTH_TOKEN_USE',
   'CONFIRM_REMOVAL',
+  'EXPIRE_REMOVAL',
 ]
 
 test('every client-facing method has a handler', () => {

@@ -20,6 +20,9 @@ export interface ObjectsWorld {
   readonly trace: Trace
   readonly limits: Limits
   readonly createMember: CreateMember
+  /** Called once for each new object. */
+  readonly onCreated?: (node: SimNode) => void
+  readonly afterEvent?: (node: SimNode) => void
 }
 
 /** One cluster and its members. */
@@ -98,6 +101,7 @@ export class Objects {
       afterEvent: (n) => {
         checker.afterEvent(n)
         this.recordClusterId(cluster, n)
+        this.world.afterEvent?.(n)
       },
       afterBoot: (n) => checker.afterBoot(n),
       afterTermination: (n) => checker.afterDeath(n),
@@ -105,6 +109,7 @@ export class Objects {
       transportOf: (n) => net.transportOf(n),
       latency: () => net.latency() * 0.4,
     })
+    this.world.onCreated?.(node)
     this.regions.set(object, region)
     this.nodes.push(node)
     cluster.nodes.push(node)

@@ -1,22 +1,27 @@
 /**
  * Simulates apps that cache a prefix while others change it with settled writes. All of them run the
- * real client through the real edge, on clocks that drift by 2%. Meanwhile the run injects the usual
- * faults, adds and removes members, and changes the cache lifetime.
+ * real client through the real edge. The clocks of apps and members drift by 2%, and those of members
+ * also step. Meanwhile the run injects the usual faults, adds and removes members, changes the cache
+ * lifetime, and pauses the writers so that the cluster sleeps.
  *
- * No read may miss a write that had settled before it started. Once the faults have ended, a write
- * must settle again.
+ * Unless it is marked stale, no read may miss a write that had settled before it started, or be
+ * further behind than the bound. Once the faults have ended, refreshes alone must bring every member
+ * up to date, and a write must settle again.
  */
-import type { Client, Entry, PrefixCache } from '../../../packages/client/src/index.ts'
+import type { Client, PrefixCache } from '../../../packages/client/src/index.ts'
 import {
   MemberAdd,
   MemberList,
   MemberRemove,
+  Range,
   SetCacheLifetime,
 } from '../../../packages/client/src/rpc.ts'
 import { regionPoint } from '../../../src/worker/routing/proximity.ts'
+import { bytes, text } from '../../harness/encoding.ts'
 import { FaultCounts, violated } from '../../harness/faults.ts'
 import { Loop } from '../../harness/loop.ts'
 import { Network } from '../../harness/network.ts'
+import type { SimNode } from '../../harness/node.ts'
 import { Prng } from '../../harness/prng.ts'
 import { Trace } from '../../harness/trace.ts'
 import { Chaos } from '../chaos.ts'
@@ -27,6 +32,7 @@ import { drawLimits } from '../limits.ts'
 import { limitsOf } from '../real.ts'
 import { describeFailure, type RunOptions, type RunResult } from '../result.ts'
 import { App } from './app.ts'
+import { FreshnessChecker } from './freshness.ts'
 import { BULK, PREFIX, SettledWrites } from './settled-writes.ts'
 
 const INITIAL_REGIONS = ['wnam', 'weur', 'apac']
@@ -39,6 +45,14 @@ const BULK_KEYS = 30
 /** The mean time between two reads of a busy app, in milliseconds. */
 const READ_INTERVAL_MS = 4
 const RECOVERY_TIMEOUT_MS = 120_000
+/** A member always notices when its clock is set back this far. */
+const LARGE_STEP_MS = 3_600_000
+
+/** The result of a settled write. */
+interface SettledWrite {
+  readonly revision: bigint
+  readonly unconfirmed?: readonly string[]
+}
 
 /** About one seed in 20 simulates settled writes. */
 export function isSettleSeed(seed: bigint): boolean {
@@ -79,6 +93,11 @@ export async function runSettle(options: RunOptions): Promise<RunResult> {
 class Scenario {
   readonly objects: Objects
   readonly settled = new SettledWrites()
+  /** The settled writes that every member confirmed. Plain serializable reads must see these. */
+  private readonly confirmed = new SettledWrites()
+  /** The members that the admin has tried to remove. Their plain reads promise nothing. */
+  private readonly removed = new Set<bigint>()
+  private readonly freshness: FreshnessChecker
   /** The number of calls other than reads, and how many of them succeeded. */
   calls = 0
   successes = 0
@@ -92,6 +111,9 @@ class Scenario {
   private readonly admin: App
   /** The lifetime that the admin last requested. It only scales delays. */
   private lifetimeMs = 0
+  private longestLifetimeMs = 0
+  /** The virtual time until which only readers are active. */
+  private pausedUntil = 0
   private addedMembers = 0
   private isStopped = false
   private running = 0
@@ -103,7 +125,19 @@ class Scenario {
     net.latencyMs = this.prng.pick([1, 1, 5, 40])
     const time = new VirtualTime(loop)
     this.time = time
-    this.objects = new Objects(world)
+    const freshness = new FreshnessChecker(loop, faults)
+    this.freshness = freshness
+    this.objects = new Objects({
+      ...world,
+      createMember: (ports, object, ...rest) =>
+        freshness.watch(world.createMember(ports, object, ...rest), () =>
+          this.objects.object(object, ''),
+        ),
+      onCreated: (node) => {
+        node.clockRate = this.prng.pick([SLOW_CLOCK, SLOW_CLOCK, FAST_CLOCK])
+      },
+      afterEvent: (node) => freshness.observe(node),
+    })
     this.isolateWorld = {
       ...{ time, net, faults, prng: new Prng(seed, 'isolates'), limits: limitsOf(limits) },
       jitter: new Prng(seed, 'jitter'),
@@ -118,7 +152,8 @@ class Scenario {
       {
         ...{ loop, net, faults, nodes: this.objects.nodes, clients: this.isolateWorld },
         checker: this.objects.cluster('default').checker,
-        clockJumps: [50, 1000, 10_000],
+        // `stepClock` keeps within what the promise allows.
+        clockJumps: [],
       },
       new Prng(seed, 'chaos'),
     )
@@ -145,18 +180,27 @@ class Scenario {
     await this.eventually('could not add a learner', () => this.add(true))
     for (const [region, app] of this.readers) this.startReader(region, app)
     const writer = this.app('weur', FAST_CLOCK, 0)
-    this.repeat(100, () => this.put(admin.q, `${PREFIX}a`))
-    this.repeat(500, () => this.put(writer.q, `${PREFIX}b`))
-    this.repeat(1000, () => this.fillAndDelete(writer))
-    this.repeat(8000, () => this.setLifetime())
-    this.repeat(prng.pick([3000, 8000]), () => this.changeMembers())
+    this.repeatUnlessPaused(100, () => this.put(admin.q, `${PREFIX}a`))
+    this.repeatUnlessPaused(500, () => this.put(writer.q, `${PREFIX}b`))
+    this.repeatUnlessPaused(60, () => this.attempt('plain put', writer.q.put(`${PREFIX}c`, '')))
+    this.repeatUnlessPaused(1000, () => this.fillAndDelete(writer))
+    this.repeatUnlessPaused(8000, () => this.setLifetime())
+    this.repeatUnlessPaused(prng.pick([3000, 8000]), () => this.changeMembers())
+    this.repeatUnlessPaused(prng.pick([8000, 60_000]), async () => this.pause())
     this.repeat(8000, async () => prng.pick([...this.readers.values(), writer]).evictIsolate())
+    this.repeat(prng.pick([1000, 10_000]), async () =>
+      this.stepClock(prng.pick(this.objects.nodes)),
+    )
+    this.repeat(prng.pick([5, 200]), async () =>
+      this.freshness.probe(prng.pick(this.objects.nodes)),
+    )
     chaos.start()
     await time.run((seconds || prng.pick([20, 30])) * 1000)
     chaos.heal()
     this.isStopped = true
     await time.run(RECOVERY_TIMEOUT_MS, () => this.running === 0)
     if (this.running > 0) violated(`${this.running} calls never finished`)
+    await this.eventually('refreshes left a member behind', () => this.refreshAllMembers())
     await this.eventually('no write settled', () => this.put(admin.q, `${PREFIX}a`))
   }
 
@@ -174,6 +218,38 @@ class Scenario {
     })
   }
 
+  private repeatUnlessPaused(meanMs: number, step: () => Promise<unknown>): void {
+    this.repeat(meanMs, async () => this.world.loop.now < this.pausedUntil || step())
+  }
+
+  private pause(): void {
+    const { loop, faults, limits } = this.world
+    this.pausedUntil = loop.now + this.prng.between(2, 4) * limits.freshMs
+    faults.hit('writers paused')
+  }
+
+  private stepClock(node: SimNode): void {
+    const { prng } = this
+    if (prng.chance(0.4)) this.freshness.stepBack(node, prng.float())
+    else node.jump(prng.pick([50, 1000, 10_000, -LARGE_STEP_MS]))
+  }
+
+  /** Reports whether every member is up to date, using only calls that do not wake the cluster. */
+  private async refreshAllMembers(): Promise<boolean> {
+    const seen = this.objects.nodes.map((node) => ({
+      node,
+      ...node.incarnation?.member?.inspect(),
+    }))
+    const [newest] = seen.toSorted(
+      (a, b) => (b.membership?.version ?? 0) - (a.membership?.version ?? 0),
+    )
+    for (const { node } of seen) this.freshness.probe(node)
+    const members = seen.filter(
+      ({ id }) => id !== undefined && newest?.membership?.ids.includes(id),
+    )
+    return members.length >= 3 && members.every(({ node }) => this.freshness.isUpToDate(node))
+  }
+
   /** Retries `attempt`, which must succeed within a time limit because no faults are active. */
   private async eventually(failure: string, attempt: () => Promise<unknown>): Promise<void> {
     const { time } = this
@@ -188,7 +264,7 @@ class Scenario {
 
   /** Returns the result of a call, or null if it failed. */
   private async attempt<T>(name: string, call: Promise<T>): Promise<T | null> {
-    const { trace, loop, faults } = this.world
+    const { trace, loop } = this.world
     this.calls++
     try {
       const result = await call
@@ -196,9 +272,7 @@ class Scenario {
       this.successes++
       return result
     } catch (error) {
-      const { message, missing } = requireClientError(error)
-      trace.event(loop.now, name, 'app', 0, message)
-      if (missing?.length) faults.hit('settling missed a member')
+      trace.event(loop.now, name, 'app', 0, requireClientError(error).message)
       return null
     }
   }
@@ -211,29 +285,29 @@ class Scenario {
     for (let i = 0; i < 2; i++)
       this.repeat(2 * READ_INTERVAL_MS, () => this.readCache(`the app in ${region}`, busy))
     const quiet = q.cached(PREFIX, this.prng.chance(0.3) ? { maxStale: 60_000 } : {})
-    this.repeat(700, () => this.readCache(`the quiet app in ${region}`, quiet))
-    this.repeat(700, () =>
-      this.read(`a serializable read in ${region}`, async () => {
-        const entries = await q.getAll({ prefix: PREFIX }, { consistency: 'serializable' })
-        return new Map(entries.map((entry) => [entry.key, entry]))
-      }),
-    )
+    this.repeatUnlessPaused(700, () => this.readCache(`the quiet app in ${region}`, quiet))
+    this.repeat(700, () => this.readMember(`a serializable read in ${region}`, q))
   }
 
-  private readCache(reader: string, cache: PrefixCache): Promise<void> {
-    return this.read(reader, async () => {
-      const { entries, stale } = await cache.snapshot()
-      return stale ? null : entries
-    })
+  private async readCache(reader: string, cache: PrefixCache): Promise<void> {
+    const { loop, faults } = this.world
+    const [before, startedAt] = [this.settled.current, loop.now]
+    const read = await cache.snapshot().catch((error: unknown) => void requireClientError(error))
+    if (read === undefined) return
+    if (read.stale) return faults.hit('stale read')
+    this.settled.check(reader, before, read.entries)
+    this.freshness.checkRead(reader, startedAt, read.revision, this.longestLifetimeMs)
   }
 
-  private async read(
-    reader: string,
-    read: () => Promise<ReadonlyMap<string, Entry> | null>,
-  ): Promise<void> {
-    const before = this.settled.current
-    const entries = await read().catch((error: unknown) => void requireClientError(error))
-    if (entries) this.settled.check(reader, before, entries)
+  private async readMember(reader: string, q: Client): Promise<void> {
+    const before = this.confirmed.current
+    const range = { key: bytes(PREFIX), range_end: bytes(`${PREFIX}~`), serializable: true }
+    const read = await q
+      .call(Range, range)
+      .catch((error: unknown) => void requireClientError(error))
+    if (read === undefined || this.removed.has(read.header?.member_id ?? 0n)) return
+    const entries = read.kvs.map((kv) => [text(kv.key), { revision: kv.mod_revision }] as const)
+    this.confirmed.check(reader, before, new Map(entries))
   }
 
   // ---- writers ----
@@ -244,8 +318,8 @@ class Scenario {
    */
   private async settle(
     name: string,
-    write: Promise<{ readonly revision: bigint }>,
-    record: (revision: bigint) => void,
+    write: Promise<SettledWrite>,
+    record: (writes: SettledWrites, revision: bigint) => void,
   ): Promise<boolean> {
     const [region, app] = this.prng.pick([...this.readers])
     const cache = app.q.cached(PREFIX)
@@ -253,15 +327,17 @@ class Scenario {
     read()
     const result = await this.attempt(name, write)
     if (result === null) return false
-    record(result.revision)
+    record(this.settled, result.revision)
+    if (result.unconfirmed?.length === 0) record(this.confirmed, result.revision)
+    else this.world.faults.hit('settled without a member')
     read()
     return true
   }
 
   private put(q: Client, key: string): Promise<boolean> {
-    return this.settle(`put ${key}`, q.put(key, 'value', { settle: true }), (revision) => {
+    return this.settle(`put ${key}`, q.put(key, 'value', { settle: true }), (writes, revision) => {
       this.world.faults.hit('write settled')
-      this.settled.onPut(key, revision)
+      writes.onPut(key, revision)
     })
   }
 
@@ -270,16 +346,21 @@ class Scenario {
     const fill = q.txn().then(...puts)
     if ((await this.attempt('fill', fill.commit())) === null) return
     await this.time.sleep(this.prng.exponential(this.lifetimeMs))
-    await this.settle('delete', q.delete({ prefix: BULK }, { settle: true }), (revision) => {
-      this.world.faults.hit('large delete settled')
-      this.settled.onBulkDelete(revision)
-    })
+    await this.settle(
+      'delete',
+      q.delete({ prefix: BULK }, { settle: true }),
+      (writes, revision) => {
+        this.world.faults.hit('large delete settled')
+        writes.onBulkDelete(revision)
+      },
+    )
   }
 
   // ---- the admin ----
 
   private async setLifetime(): Promise<boolean> {
     this.lifetimeMs = this.prng.pick(LIFETIMES_MS)
+    this.longestLifetimeMs = Math.max(this.longestLifetimeMs, this.lifetimeMs)
     const request = { lifetime_ms: this.lifetimeMs }
     const call = this.admin.q.call(SetCacheLifetime, request, { timeout: 30_000 })
     if ((await this.attempt(`set the lifetime to ${this.lifetimeMs}`, call)) === null) return false
@@ -312,26 +393,27 @@ class Scenario {
     if (isCutOff) this.cutOff(member.name)
     if (isCutOff && member === learner) world.faults.hit('learner cut off')
     if (prng.chance(0.5)) return
+    this.removed.add(member.ID)
     if (!(await this.attempt('remove', admin.q.call(MemberRemove, { ID: member.ID })))) return
     world.faults.hit(isCutOff ? 'member removed while cut off' : 'membership changed')
   }
 
-  /** Partitions a member for a few lifetimes. Apps can still reach it. */
+  /** Partitions a member, often for longer than it stays fresh. Apps can still reach it. */
   private cutOff(name: string): void {
-    const { net, loop } = this.world
+    const { net, loop, limits } = this.world
     const objects = this.objects.nodes.map(({ object }) => object)
     const links = objects
       .filter((object) => object.split(/[/.]/)[1] === name)
       .flatMap((own) => objects.flatMap((other) => [`${own}>${other}`, `${other}>${own}`]))
     for (const link of links) net.blocked.add(link)
-    loop.after(1000 + 3 * this.lifetimeMs, () => {
+    loop.after(3 * (this.lifetimeMs + this.prng.float() * limits.freshMs), () => {
       for (const link of links) net.blocked.delete(link)
     })
   }
 }
 
 /** Rethrows anything but a QuorateError. Each app has its own copy of that class. */
-function requireClientError(error: unknown): Error & { readonly missing?: readonly string[] } {
+function requireClientError(error: unknown): Error {
   if (error instanceof Error && 'outcome' in error) return error
   throw error
 }

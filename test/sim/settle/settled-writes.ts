@@ -29,7 +29,11 @@ export class SettledWrites {
   }
 
   /** Checks the entries that a read of PREFIX returned. */
-  check(reader: string, { puts, bulkDelete }: Settled, entries: ReadonlyMap<string, Entry>): void {
+  check(
+    reader: string,
+    { puts, bulkDelete }: Settled,
+    entries: ReadonlyMap<string, Pick<Entry, 'revision'>>,
+  ): void {
     if (puts.size === 0 && bulkDelete === 0n) return
     this.checked++
     for (const [key, revision] of puts) {

@@ -430,3 +430,13 @@ describe('an interrupted restore', () => {
     expect(await d.keys(`/clusters/${name}`)).toEqual(['k1', 'k2'])
   })
 })
+
+test.each([0, 60_000])('a restore keeps a cache lifetime of %i ms', async (lifetime_ms) => {
+  const d = new Deployment()
+  const lifetime = await d.ok('/v3/settle/lifetime/set', { lifetime_ms })
+  const file = new Uint8Array(await (await d.fetch('/snapshot')).arrayBuffer())
+  const name = uniqueName()
+  expect((await restore(d, `/clusters/${name}/restore`, file))[0]).toBe(200)
+  const restored = await d.ok(`/clusters/${name}/v3/settle/lifetime/get`)
+  expect([restored.lifetime_ms ?? 0, restored.wait_ms]).toEqual([lifetime_ms, lifetime.wait_ms])
+})

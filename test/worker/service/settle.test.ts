@@ -2,7 +2,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Code } from '../../../src/errors.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { settleWaitMs } from '../../../src/etcd/settle.ts'
-import { MAX_CACHE_LIFETIME_MS } from '../../../src/limits.ts'
+import { CLOCK_STEP_MS, FRESH_MS, MAX_CACHE_LIFETIME_MS } from '../../../src/limits.ts'
 import { CONFIG_FORMAT } from '../../../src/version.ts'
 import { callViaBinding } from '../../../src/worker/binding/binding.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
@@ -25,14 +25,13 @@ useCheapHashing()
 
 const SETTLE = '/v3/settle'
 const [GET, SET] = ['/v3/settle/lifetime/get', '/v3/settle/lifetime/set']
-const FORGET = '/v3/cluster/member/forget'
 
 /** Returns the names of the members that have not reached the revision. */
 async function missing(d: Deployment, revision: number): Promise<string[]> {
-  const response = await d.ok(SETTLE, { revision, timeout_ms: 300, allow_partial: true })
+  const response = await d.ok(SETTLE, { revision, timeout_ms: 300 })
   const names = (response.members as Json[]).flatMap((m) => (m.reached ? [] : [String(m.name)]))
   expect(response.complete ?? false).toBe(names.length === 0)
-  expect('wait_ms' in response).toBe(names.length === 0)
+  expect(response.wait_ms).toBe(names.length === 0 ? 5207 : 31_230)
   return names
 }
 
@@ -68,18 +67,14 @@ describe('settling', () => {
     expect(d.cluster.messages).toBe(messages)
   })
 
-  test('fails with the name of a member that lags, and succeeds once it has caught up', async () => {
+  test('names a member that lags until it has caught up', async () => {
     const d = new Deployment()
     const { m1, m3 } = d.cluster
     m3.partition()
     const revision = m1.put('a')
-    expect(await failure(d, SETTLE, { revision })).toEqual({
-      status: 503,
-      reason: 'notSettled',
-      message: `quorate: revision ${revision} has not reached m3`,
-    })
+    expect(await missing(d, revision)).toEqual(['m3'])
     m3.heal()
-    await d.ok(SETTLE, { revision })
+    expect(await d.ok(SETTLE, { revision })).toMatchObject({ complete: true })
     expect(m3.has('a')).toBe(true)
   })
 
@@ -113,8 +108,8 @@ describe('settling', () => {
     d.cluster.sleep()
     d.hanging.add('default/m3')
     for (let round = 0; round < 6; round++) {
-      const { problem } = await d.ok(SETTLE, { revision, timeout_ms: 3000, allow_partial: true })
-      expect(problem).toMatch(/has not reached m3$/)
+      const { members } = await d.ok(SETTLE, { revision, timeout_ms: 3000 })
+      expect((members as Json[]).map(({ reached }) => reached)).toEqual([true, true, undefined])
       expect(d.hungRequests).toBeLessThanOrEqual(1)
     }
   })
@@ -126,7 +121,7 @@ describe('settling', () => {
     const revision = d.cluster.m1.put('a')
     expect(await missing(d, revision)).toEqual(['r1'])
     learner.heal()
-    await d.ok(SETTLE, { revision })
+    expect(await d.ok(SETTLE, { revision })).toMatchObject({ complete: true })
     expect(learner.has('a')).toBe(true)
   })
 
@@ -187,7 +182,7 @@ describe('settling', () => {
   test('requires a finalized upgrade', async () => {
     const cluster = new Cluster({ config: { maxFormat: CONFIG_FORMAT - 1 } })
     const d = new Deployment({}, LOCAL_ORIGIN, cluster)
-    const calls = { [SETTLE]: { revision: 1 }, [SET]: { lifetime_ms: 1 }, [FORGET]: { ID: 1 } }
+    const calls = { [SETTLE]: { revision: 1 }, [SET]: { lifetime_ms: 1 } }
     for (const [path, body] of Object.entries(calls))
       expect(await failure(d, path, body)).toMatchObject({ reason: 'upgradeNotFinalized' })
   })
@@ -202,22 +197,25 @@ describe('a removed member', () => {
     return { d, id, learner, revision: d.cluster.m1.put('a') }
   }
 
-  test('is missing until it confirms its removal, and does not keep the cluster awake', async () => {
-    const { d, id, learner, revision } = removeWhilePartitioned()
-    expect((await failure(d, SETTLE, { revision })).message).toContain(
-      `run "quorate member forget ${id.toString(16)}"`,
-    )
+  test('is missing until the leader has recorded its confirmation', async () => {
+    const { d, learner, revision } = removeWhilePartitioned()
+    expect(await missing(d, revision)).toEqual(['r1'])
     expect(learner.has('a')).toBe(false)
-    learner.kill()
-    d.cluster.sleep(20_000)
-    learner.start()
     learner.heal()
     d.unreachable.add(learner.object)
-    d.cluster.m1.put('b')
-    d.cluster.sleep(20_000)
+    d.cluster.sleep(15_000)
     d.cluster.evict()
     expect(await missing(d, revision)).toEqual([])
     expect(learner.replica).toBeNull()
+  })
+
+  test('does not stop counting when another removed member confirms', async () => {
+    const { d } = removeWhilePartitioned()
+    const { m1, m3 } = d.cluster
+    d.cluster.remove(m3.id, [m1])
+    d.cluster.run(12_000)
+    expect(m1.liveReplica.flags.settlement.unconfirmed).toMatchObject([{ name: 'r1' }])
+    expect(await missing(d, m1.put('b'))).toEqual(['r1'])
   })
 
   test('is known to a member that joins afterward', async () => {
@@ -228,13 +226,13 @@ describe('a removed member', () => {
     expect(unconfirmed.map(({ name }) => name)).toEqual(['r1'])
   })
 
-  test('is ignored once it is declared gone, but is still notified if it returns', async () => {
-    const { d, id, learner, revision } = removeWhilePartitioned()
-    expect(await failure(d, FORGET, { ID: String(d.cluster.m2.id) })).toMatchObject({
-      reason: 'memberNotRemoved',
-    })
-    for (let i = 0; i < 2; i++) await d.ok(FORGET, { ID: String(id) })
-    d.cluster.run(1000)
+  test('stops counting by itself once its data is stale, but is still notified if it returns', async () => {
+    const { d, learner, revision } = removeWhilePartitioned()
+    // The wait is counted in ticks, so a clock that jumps ahead does not shorten it.
+    d.cluster.m1.node.jump(60_000)
+    d.cluster.run(FRESH_MS + CLOCK_STEP_MS)
+    expect(await missing(d, revision)).toEqual(['r1'])
+    d.cluster.run(2000)
     expect(await missing(d, revision)).toEqual([])
     const { m1 } = d.cluster
     learner.kill()
@@ -243,7 +241,7 @@ describe('a removed member', () => {
     learner.heal()
     m1.put('b')
     d.cluster.sleep(20_000)
-    expect(m1.liveReplica.flags.settlement).toMatchObject({ unconfirmed: [], forgotten: [] })
+    expect(m1.liveReplica.flags.settlement).toMatchObject({ unconfirmed: [], expired: [] })
   })
 
   test('does not confirm while it is waiting for newer code', async () => {
@@ -295,13 +293,10 @@ describe('the cache lifetime', () => {
   test('is not lowered for writers while a member may still hand out the old one', async () => {
     const d = new Deployment()
     d.cluster.m3.partition()
-    expect(await failure(d, SET, { lifetime_ms: 1000 })).toMatchObject({
-      reason: 'notSettled',
-      message: expect.stringContaining('the new lifetime has not reached m3'),
-    })
+    const lowered = d.ok(SET, { lifetime_ms: 1000 })
+    await new Promise((resolve) => setTimeout(resolve, FRESH_MS + CLOCK_STEP_MS + 5000))
     expect(await lifetime(d)).toEqual([1000, settleWaitMs(5000)])
-    d.cluster.m3.heal()
-    await d.ok(SET, { lifetime_ms: 1000 })
+    await lowered
     expect(await lifetime(d)).toEqual([1000, settleWaitMs(1000)])
   })
 
@@ -332,8 +327,8 @@ describe('permissions', () => {
     const ann = withToken(await d.login('ann', 'pw'))
     await d.ok(SETTLE, { revision: 1 }, ann)
     expect(await failure(d, SETTLE, { revision: 1 })).toMatchObject({ reason: 'userEmpty' })
-    for (const path of [GET, SET, FORGET])
-      expect(await failure(d, path, { lifetime_ms: 9000, ID: 1 }, ann)).toMatchObject({
+    for (const path of [GET, SET])
+      expect(await failure(d, path, { lifetime_ms: 9000 }, ann)).toMatchObject({
         reason: 'permissionDenied',
       })
     await d.ok(SET, { lifetime_ms: 0 }, withToken(root))
@@ -359,9 +354,7 @@ describe('permissions', () => {
     const request = etcd.SettleRequest.encode({ revision: 1 }).finish()
     const response = await callViaBinding(binding as never, RPCS.Settle.id, request)
     expect(etcd.SettleResponse.decode(response as Uint8Array).complete).toBe(true)
-    for (const { id } of [RPCS.GetCacheLifetime, RPCS.MemberForget])
-      expect(await callViaBinding(binding as never, id, new Uint8Array(0))).toMatchObject({
-        code: Code.PermissionDenied,
-      })
+    const denied = callViaBinding(binding as never, RPCS.GetCacheLifetime.id, new Uint8Array(0))
+    expect(await denied).toMatchObject({ code: Code.PermissionDenied })
   })
 })

@@ -7,8 +7,8 @@ import { example, prose } from '../help.ts'
 import { reply } from '../output/message.ts'
 import { warn } from '../output/terminal.ts'
 
-/** How long the server may wait for the members before it reports the missing ones. */
-const MEMBERS_MS = 7000
+/** How long the server may wait for the members, and then for a missing one's data to expire. */
+const MEMBERS_MS = 35_000
 
 export function register(program: Command): void {
   const command = program
@@ -38,7 +38,8 @@ function set(
   { lifetime_ms, wait_ms }: CacheLifetimeResponse,
   ms: number,
 ): Promise<CacheLifetimeResponse> {
-  if (ms < lifetime_ms) warn(`Waiting ${wait_ms} ms for copies with the old lifetime to expire.\n`)
+  if (ms < lifetime_ms)
+    warn(`Waiting at least ${wait_ms} ms for copies with the old lifetime to expire.\n`)
   const timeout = wait_ms + MEMBERS_MS + globalsOf(command).commandTimeout
   // Larger values would wrap around. The server rejects anything near this limit.
   const request = { lifetime_ms: Math.min(Math.round(ms), 2 ** 32 - 1) }

@@ -2,7 +2,6 @@ import {
   type Member,
   MemberAdd,
   MemberAddResponse,
-  MemberForget,
   MemberList,
   MemberListResponse,
   MemberPromote,
@@ -22,7 +21,7 @@ import { example } from '../help.ts'
 import { headerFields } from '../output/entries.ts'
 import { quoted } from '../output/fields.ts'
 import { toGoStruct } from '../output/json.ts'
-import { callAndReply, reply } from '../output/message.ts'
+import { reply } from '../output/message.ts'
 import type { CommandOutput } from '../output/show.ts'
 import { renderTable } from '../output/table.ts'
 import { voterRegions, warnAboutRegions } from '../placement.ts'
@@ -49,10 +48,6 @@ export function register(program: Command): void {
     const response = await (await connect(command)).call(MemberPromote, { ID })
     printChange(command, MemberPromoteResponse, response, `Member ${paddedId(ID)} promoted in`)
   })
-  const forget = 'Declare a removed member permanently gone, so that settled writes ignore it.'
-  byId(member, 'forget', forget, (command, ID) =>
-    callAndReply(command, MemberForget, { ID }, `Member ${paddedId(ID)} forgotten\n`),
-  )
 }
 
 /**

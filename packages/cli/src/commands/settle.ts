@@ -3,6 +3,7 @@ import { connect } from '../connect.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { parseInteger } from '../ranges.ts'
+import { settleWithProgress } from '../settle.ts'
 
 export function register(program: Command): void {
   const command = program
@@ -10,16 +11,14 @@ export function register(program: Command): void {
     .description(
       prose(`Wait until a revision is in effect for every reader.
 
-Waits up to --command-timeout for every member to serve the revision, and then for the cache
-lifetime. Every read that starts afterward sees this revision or a later one.`),
+Waits for the members to serve the revision, and then for the cache lifetime. If a member is
+missing, this takes 27 seconds longer. Every cached read that starts afterward sees this revision
+or a later one, or is marked stale.`),
     )
     .argument('<revision>', '', parseInteger)
     .action(async (revision: bigint) => {
-      await (await connect(command)).settle(revision)
-      show(command, {
-        simple: () => `settled revision ${revision}\n`,
-        json: () => ({ settled: revision }),
-      })
+      const { summary, unconfirmed } = await settleWithProgress(await connect(command), revision)
+      show(command, { simple: () => summary, json: () => ({ settled: revision, unconfirmed }) })
     })
-  example(command, 'quorate settle 42', 'quorate settle 42 --command-timeout 1m')
+  example(command, 'quorate settle 42')
 }

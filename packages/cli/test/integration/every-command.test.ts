@@ -212,16 +212,14 @@ const ROWS: Readonly<Record<string, () => Promise<void>>> = {
       await expect.poll(async () => (await q.call(Status, {})).leader.toString(16)).toBe(id)
     }
   },
-  async 'member add, member update, member promote, member list, member remove, member forget'() {
+  async 'member add, member update, member promote, member list, member remove'() {
     await run('member add m4 --learner --peer-urls http://m4.enam:2380')
     await expect.poll(() => idOf('m4')).not.toBe('')
     const id = await idOf('m4')
     await run(`member update ${id} --peer-urls http://m4.enam:2381`)
     await expect.poll(async () => (await attempt(`member promote ${id}`)).err).toBe('')
     expect(await asAnn('member list')).toContain(`${id}, started, m4, http://m4.enam:2381, , false`)
-    expect((await attempt(`member forget ${id}`)).err).toContain('no removed member has this ID')
     await run(`member remove ${id}`)
-    expect(await run(`member forget ${id}`)).toContain('forgotten')
     expect(await idOf('m4')).toBe('')
   },
   async 'replicas add, replicas list, replicas remove'() {

@@ -1103,13 +1103,11 @@ export interface SettleRequest {
   readonly revision: bigint
   readonly cluster_id: bigint
   readonly timeout_ms: number
-  readonly allow_partial: boolean
 }
 export const SettleRequest: Message<SettleRequest> = {
   revision: [1, 'int64'],
   cluster_id: [2, 'uint64'],
   timeout_ms: [3, 'uint32'],
-  allow_partial: [4, 'bool'],
 }
 
 export interface SettleMember {
@@ -1132,14 +1130,12 @@ export interface SettleResponse {
   readonly complete: boolean
   readonly wait_ms: number
   readonly members: readonly SettleMember[]
-  readonly problem: string
 }
 export const SettleResponse: Message<SettleResponse> = {
   header: [1, () => ResponseHeader],
   complete: [2, 'bool'],
   wait_ms: [3, 'uint32'],
   members: [4, () => SettleMember, 'list'],
-  problem: [5, 'string'],
 }
 
 export type GetCacheLifetimeRequest = Readonly<Record<never, never>>
@@ -1163,20 +1159,6 @@ export const CacheLifetimeResponse: Message<CacheLifetimeResponse> = {
   lifetime_ms: [2, 'uint32'],
   wait_ms: [3, 'uint32'],
   version: [4, 'uint64'],
-}
-
-export interface MemberForgetRequest {
-  readonly ID: bigint
-}
-export const MemberForgetRequest: Message<MemberForgetRequest> = {
-  ID: [1, 'uint64'],
-}
-
-export interface MemberForgetResponse {
-  readonly header?: ResponseHeader
-}
-export const MemberForgetResponse: Message<MemberForgetResponse> = {
-  header: [1, () => ResponseHeader],
 }
 
 export interface CampaignRequest {

@@ -188,13 +188,6 @@ export const SetCacheLifetime: Rpc<etcd.SetCacheLifetimeRequest, etcd.CacheLifet
   writes: true,
   waits: true,
 }
-export const MemberForget: Rpc<etcd.MemberForgetRequest, etcd.MemberForgetResponse> = {
-  method: 83,
-  path: 'cluster/member/forget',
-  request: etcd.MemberForgetRequest,
-  response: etcd.MemberForgetResponse,
-  writes: true,
-}
 export const UserAdd: Rpc<etcd.AuthUserAddRequest, etcd.AuthUserAddResponse> = {
   method: 64,
   path: 'auth/user/add',

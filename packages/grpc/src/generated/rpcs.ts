@@ -28,7 +28,6 @@ export type RpcName =
   | 'Settle'
   | 'GetCacheLifetime'
   | 'SetCacheLifetime'
-  | 'MemberForget'
   | 'UserAdd'
   | 'UserGet'
   | 'UserList'
@@ -351,16 +350,6 @@ export const RPCS = {
     responseStream: false,
     write: true,
     blocking: true,
-  },
-  MemberForget: {
-    name: 'MemberForget',
-    id: 83,
-    grpcPath: '/quoratepb.Settlement/MemberForget',
-    paths: [ '/v3/cluster/member/forget' ],
-    requestStream: false,
-    responseStream: false,
-    write: true,
-    blocking: false,
   },
   UserAdd: {
     name: 'UserAdd',

@@ -1,5 +1,5 @@
 /** A toast that shows a committed change reaching each region. See docs/internals/settle.md. */
-import { Settle, type SettleResponse } from '@quorate/client/rpc'
+import type { SettleMember, SettleProgress } from '@quorate/client'
 import { Check, CircleCheck, LoaderCircle, TriangleAlert } from 'lucide'
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
 import { REGIONS } from '../cluster/regions.ts'
@@ -10,12 +10,7 @@ import { hasReason } from '../reason.ts'
 import { hrefOf } from '../router.ts'
 import type { Session } from '../session.ts'
 
-/** How long each call waits for the members. The first calls are short, to show progress. */
-const ROUNDS_MS = [150, 500, 1500, 3000]
-const CALL_TIMEOUT_MS = 30_000
 const DONE_VISIBLE_MS = 5000
-
-type Member = SettleResponse['members'][number]
 
 interface Status {
   readonly phase: keyof typeof ICONS
@@ -45,35 +40,25 @@ interface ProgressProps {
 function Progress({ session: { client }, revision, title, onDone }: ProgressProps) {
   // Responses can arrive out of order, so the replaced toast may have been for a later write.
   const [goal] = useState(client.revision > revision ? client.revision : revision)
-  const [members, setMembers] = useState<readonly Member[]>([])
+  const [members, setMembers] = useState<readonly SettleMember[]>([])
   const [{ phase, text }, setStatus] = useState(STARTED)
   const [attempt, setAttempt] = useState(0)
   useLayoutEffect(() => {
     const controller = new AbortController()
-    const options = { signal: controller.signal, timeout: CALL_TIMEOUT_MS }
-    const settle = async (): Promise<Status> => {
-      let missing: readonly Member[] = []
-      for (const timeout_ms of ROUNDS_MS) {
-        const request = { revision: goal, timeout_ms, allow_partial: true }
-        const { members, complete, wait_ms } = await client.call(Settle, request, options)
-        setMembers(members)
-        missing = members.filter(({ reached }) => !reached)
-        if (!complete) continue
-        const text = `Reached every region. Cached copies expire within ${formatWait(wait_ms)}…`
-        if (wait_ms > 0) setStatus({ phase: 'waiting', text })
-        await new Promise((resolve) => setTimeout(resolve, wait_ms))
-        return { phase: 'done', text: 'Settled. Every reader sees this change.' }
-      }
-      return notSettled(describeMissing(missing))
+    const onProgress = (progress: SettleProgress): void => {
+      setMembers(progress.members)
+      setStatus({ phase: 'waiting', text: describeWait(progress) })
     }
     setStatus(STARTED)
-    settle()
+    client
+      .settle(goal, { signal: controller.signal, onProgress })
+      .then(({ unconfirmed }) => describeSettled(unconfirmed))
       .catch(describeFailure)
       .then((status) => controller.signal.aborted || setStatus(status))
     return () => controller.abort()
   }, [attempt])
   useEffect(() => {
-    if (phase !== 'done') return undefined
+    if (phase !== 'done' || members.some(({ confirmed }) => !confirmed)) return undefined
     const timer = setTimeout(onDone, DONE_VISIBLE_MS)
     return () => clearTimeout(timer)
   }, [phase])
@@ -88,12 +73,13 @@ function Progress({ session: { client }, revision, title, onDone }: ProgressProp
       <p class="hint">{text}</p>
       {members.length > 0 && (
         <ul>
-          {members.map(({ ID, name, region, reached }) => {
-            const state = reached ? 'reached' : phase === 'failed' ? 'not reached' : 'waiting'
+          {members.map(({ name, region, confirmed }) => {
+            const memberPhase = confirmed ? 'done' : phase === 'waiting' ? phase : 'failed'
+            const state = confirmed ? 'reached' : phase === 'waiting' ? 'waiting' : 'not reached'
             return (
-              <li key={ID}>
-                <span class={reached ? 'done' : phase}>
-                  <Icon of={reached ? Check : ICONS[phase]} />
+              <li key={name}>
+                <span class={memberPhase}>
+                  <Icon of={confirmed ? Check : ICONS[memberPhase]} />
                 </span>
                 {regionTitle(region)} <span class="hint">{name}</span>
                 <span class="unseen">: {state}</span>
@@ -115,26 +101,25 @@ function regionTitle(region: string): string {
   return REGIONS[region]?.title ?? region
 }
 
-function formatWait(ms: number): string {
-  return `${Math.max(1, Math.round(ms / 1000))} s`
+function describeWait({ members, remainingMs }: SettleProgress): string {
+  const wait = `${Math.max(1, Math.round(remainingMs / 1000))} s`
+  const missing = members.filter(({ confirmed }) => !confirmed).map(({ name }) => name)
+  return missing.length === 0
+    ? `Reached every region. Cached copies expire within ${wait}…`
+    : `Waiting for ${missing.join(', ')}. Older data expires there within ${wait}…`
 }
 
-function notSettled(problem: string): Status {
-  return { phase: 'failed', text: `The change is committed, but not settled. ${problem}` }
-}
-
-function describeMissing(missing: readonly Member[]): string {
-  const names = missing.map(({ name, region }) => `${name} (${regionTitle(region) || 'no region'})`)
-  const problem = `It has not reached ${names.join(', ')}, so readers there may see the old state.`
-  const removed = missing.find((member) => member.removed)
-  if (removed === undefined) return problem
-  const command = `quorate member forget ${removed.ID.toString(16)}`
-  return `${problem} ${removed.name} was removed. If it is permanently gone, run "${command}".`
+function describeSettled(unconfirmed: readonly string[]): Status {
+  const text =
+    unconfirmed.length === 0
+      ? 'Settled. Every reader sees this change.'
+      : `Settled without ${unconfirmed.join(', ')}. Every reader sees this change, or knows that its data is stale.`
+  return { phase: 'done', text }
 }
 
 function describeFailure(error: unknown): Status {
   // Checking again would not help, so this is not shown as a failure.
   return hasReason(error, 'upgradeNotFinalized')
     ? { phase: 'done', text: 'Committed. To follow it to each region, finalize the upgrade.' }
-    : notSettled(describeError(error))
+    : { phase: 'failed', text: `The change is committed, but not settled. ${describeError(error)}` }
 }

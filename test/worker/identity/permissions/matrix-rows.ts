@@ -90,7 +90,6 @@ export const RPC_ROWS: Readonly<Record<RpcName, readonly [Row, ...Row[]]>> = {
   ],
   MemberPromote: [row(ROOTS, { ID: 1 }, { fails: 'memberNotFound' })],
   MemberRemove: [row(ROOTS, { ID: REPLICA_ID })],
-  MemberForget: [row(ROOTS, { ID: 1 }, { fails: 'memberNotRemoved' })],
 
   Settle: [row(USERS, { revision: 1 })],
   GetCacheLifetime: [row(ROOTS)],

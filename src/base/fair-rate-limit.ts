@@ -1,0 +1,67 @@
+/**
+ * A token bucket that holds one second's worth of tokens, and that no account can use up for the
+ * others. If it is empty, an account may borrow tokens in proportion to how much less it has taken
+ * than the busiest account. The busiest one gets nothing until the debt is repaid, so competing
+ * accounts converge to equal rates.
+ */
+
+/** The interval at which each account's count of recent tokens is halved, in milliseconds. */
+const HALF_LIFE_MS = 5000
+
+export class FairRateLimit {
+  readonly #clock: { now(): number }
+  readonly #perSecond: number
+  readonly #maxDebt: () => number
+  /** Negative if tokens were borrowed. */
+  #tokens: number
+  #refilledAt: number
+  /** Each principal's recent tokens, and the highest of these counts. */
+  readonly #recent = new Map<string, number>()
+  #busiest = 0
+  #halvedAt: number
+
+  /** `maxDebt` returns how many tokens may be borrowed in total. */
+  constructor(clock: { now(): number }, perSecond: number, maxDebt = () => perSecond) {
+    this.#clock = clock
+    this.#perSecond = perSecond
+    this.#maxDebt = maxDebt
+    this.#tokens = perSecond
+    this.#refilledAt = clock.now()
+    this.#halvedAt = clock.now()
+  }
+
+  /** Takes a token, or returns false. Even the busiest may borrow `minCredit` of the debt. */
+  tryTake(principal: string, minCredit = 0): boolean {
+    this.#refill()
+    const recent = this.#recent.get(principal) ?? 0
+    const credit = recent < this.#busiest ? 1 - recent / this.#busiest : 0
+    if (this.#tokens - 1 < -this.#maxDebt() * Math.max(credit, minCredit)) return false
+    this.take(principal)
+    return true
+  }
+
+  /** Takes a token even if there is none. */
+  take(principal: string): void {
+    this.#refill()
+    this.#tokens = Math.max(-this.#maxDebt(), this.#tokens - 1)
+    const recent = (this.#recent.get(principal) ?? 0) + 1
+    this.#recent.set(principal, recent)
+    this.#busiest = Math.max(this.#busiest, recent)
+  }
+
+  #refill(): void {
+    const now = this.#clock.now()
+    const seconds = Math.max(0, now - this.#refilledAt) / 1000
+    this.#tokens = Math.min(this.#perSecond, this.#tokens + seconds * this.#perSecond)
+    this.#refilledAt = now
+    const halvings = Math.floor(Math.abs(now - this.#halvedAt) / HALF_LIFE_MS)
+    if (halvings === 0) return
+    this.#halvedAt = now
+    const decay = (count: number): number => Math.floor(count / 2 ** halvings)
+    this.#busiest = decay(this.#busiest)
+    for (const [principal, count] of this.#recent) {
+      if (decay(count) > 0) this.#recent.set(principal, decay(count))
+      else this.#recent.delete(principal)
+    }
+  }
+}

@@ -1,0 +1,150 @@
+/**
+ * Bounds how far behind a member can be when it serves a cache refresh as fresh. The member asks
+ * the voters where their logs end, and applies that far. This needs no leader and wakes no member
+ * that is up to date. See docs/internals/settle.md for why it is safe.
+ */
+import { FRESH_MS, FRESHNESS_CHECK_MS, FRESHNESS_WAIT_MS } from '../../limits.ts'
+import type { Clock, Timer } from '../../ports.ts'
+import { toNumber } from '../../proto/int64.ts'
+import type { ConfState } from '../../raft/index.ts'
+import { type LogIndex, logIndex, type MemberId } from '../../types.ts'
+import type { PeerResponse } from '../storage/peer-codec.ts'
+import type { WakeReason } from '../turn/awake-reason.ts'
+import type { Peers } from './peers.ts'
+
+/** The parts of the member that freshness checks depend on. */
+export interface FreshnessHost {
+  readonly identity: { readonly id: MemberId }
+  readonly conf: ConfState
+  readonly log: { lastIndex(): LogIndex }
+  readonly store: { readonly restoring: boolean }
+  readonly applier: { readonly readable: LogIndex }
+  readonly joining: { readonly started: boolean }
+  readonly safeMode: { readonly isActive: boolean }
+  readonly peers: Pick<Peers, 'request'>
+  readonly inbox: { onResponse(from: MemberId, response: PeerResponse): void }
+  readonly sleeper: { wake(reason: WakeReason): void }
+  turn(fn: () => void): void
+}
+
+/** A check that has not succeeded yet. */
+interface Check {
+  /** From before the requests were sent, in milliseconds. */
+  readonly startedAt: number
+  readonly conf: ConfState
+  /** The last log index of each voter that has responded. */
+  readonly logEnds: LogIndex[]
+}
+
+/** Only refreshes start checks, so an idle cluster runs none. A restart forgets the last one. */
+export class Freshness {
+  readonly #host: FreshnessHost
+  readonly #clock: Clock
+  /** This member has applied everything that was committed before this time. */
+  #currentAt = Number.NEGATIVE_INFINITY
+  #check: Check | null = null
+  /** Refreshes wait for a check until this time. */
+  #waitUntil = 0
+  #waiting: ((isFresh: boolean) => void)[] = []
+  #timer: Timer | null = null
+  #lastReading = 0
+  /** How far `#now` is ahead of the wall clock, in milliseconds. */
+  #offset = 0
+
+  constructor(host: FreshnessHost, clock: Clock) {
+    this.#host = host
+    this.#clock = clock
+  }
+
+  /** Calls `serve` at once, unless it is worth waiting up to FRESHNESS_WAIT_MS for a check. */
+  whenKnown(serve: (isFresh: boolean) => void): void {
+    const now = this.#now()
+    if (now - this.#currentAt >= FRESH_MS / 2) this.#renew(now)
+    if (this.#isFresh() || now >= this.#waitUntil) {
+      serve(this.#isFresh())
+      return
+    }
+    this.#waiting.push(serve)
+    this.#timer ??= this.#clock.setTimer(this.#waitUntil - now, () =>
+      this.#host.turn(() => this.#serveWaiting()),
+    )
+  }
+
+  /**
+   * Returns this member's last log index for a member that has applied up to `applied`, or null if
+   * this member's log does not count. If the other member is behind, the cluster must be awake to
+   * catch it up.
+   */
+  reportLogEnd(applied: LogIndex): LogIndex | null {
+    const { store, joining, log, sleeper } = this.#host
+    if (store.restoring || !joining.started) return null
+    const last = log.lastIndex()
+    if (last > applied) sleeper.wake('laggingMember')
+    return last
+  }
+
+  /** Completes the check once this member has applied a majority's logs. Runs in every turn. */
+  serve(): void {
+    const now = this.#now()
+    const { conf, applier } = this.#host
+    // The voters that were asked may no longer overlap with every quorum.
+    if (this.#check !== null && this.#check.conf !== conf) this.#start(now)
+    const check = this.#check
+    if (check === null) return
+    const applied = check.logEnds.filter((end) => end <= applier.readable)
+    if (2 * applied.length <= conf.voters.length) return
+    this.#currentAt = check.startedAt
+    this.#check = null
+    this.#serveWaiting()
+  }
+
+  #isFresh(): boolean {
+    return this.#now() - this.#currentAt < FRESH_MS
+  }
+
+  /** Returns a time that never decreases. A backward step of the clock expires every check. */
+  #now(): number {
+    const reading = this.#clock.now()
+    if (reading < this.#lastReading) this.#offset += this.#lastReading - reading + FRESH_MS
+    this.#lastReading = reading
+    return reading + this.#offset
+  }
+
+  #renew(now: number): void {
+    const checkAge = now - (this.#check?.startedAt ?? Number.NEGATIVE_INFINITY)
+    if (checkAge < FRESHNESS_CHECK_MS || this.#host.safeMode.isActive) return
+    // If a check has just failed, this one will probably fail too.
+    if (checkAge >= FRESH_MS / 2) this.#waitUntil = now + FRESHNESS_WAIT_MS
+    this.#start(now)
+  }
+
+  #start(now: number): void {
+    const { conf, identity, applier, peers } = this.#host
+    const check: Check = { startedAt: now, conf, logEnds: [] }
+    this.#check = check
+    const applied = applier.readable
+    for (const id of conf.voters) {
+      if (id !== identity.id) {
+        peers.request(id, { logEnd: { applied } }, FRESHNESS_CHECK_MS, (response) => {
+          if (typeof response !== 'string')
+            this.#host.turn(() => this.#onResponse(check, id, response))
+        })
+        continue
+      }
+      const own = this.reportLogEnd(applied)
+      if (own !== null) check.logEnds.push(own)
+    }
+  }
+
+  /** Any other response may tell this member that it was removed. */
+  #onResponse({ logEnds }: Check, from: MemberId, response: PeerResponse): void {
+    if (response.logEnd) logEnds.push(logIndex(toNumber(response.logEnd.index)))
+    else this.#host.inbox.onResponse(from, response)
+  }
+
+  #serveWaiting(): void {
+    if (this.#timer !== null) this.#clock.clearTimer(this.#timer)
+    this.#timer = null
+    for (const serve of this.#waiting.splice(0)) serve(this.#isFresh())
+  }
+}

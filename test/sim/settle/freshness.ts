@@ -1,0 +1,105 @@
+/** Checks how far behind a member or an app is when it presents data as fresh. */
+import { decodeCachedCopy } from '../../../src/etcd/cache.ts'
+import { decode, encode } from '../../../src/etcd/codec.ts'
+import { CLOCK_STEP_MS, FRESH_MS } from '../../../src/limits.ts'
+import { quorate } from '../../../src/proto/generated/member.js'
+import { bytes } from '../../harness/encoding.ts'
+import { type FaultCounts, violated } from '../../harness/faults.ts'
+import type { Loop } from '../../harness/loop.ts'
+import type { SimNode } from '../../harness/node.ts'
+import type { ICall, SimMember } from '../../harness/sim-member.ts'
+
+const { RANGE } = quorate.member.Method
+const SLOWEST_CLOCK = 0.98
+
+const REFRESH: ICall = {
+  method: RANGE,
+  body: encode('RangeRequest', { key: bytes('probe'), serializable: true, quorateCache: {} }),
+}
+
+export class FreshnessChecker {
+  private readonly loop: Loop
+  private readonly faults: FaultCounts
+  /** When each revision was first visible at any member, in order. */
+  private readonly history: { readonly at: number; readonly revision: number }[] = []
+  /** The highest revision that each object has served as fresh. */
+  private readonly served = new Map<SimNode, number>()
+  /** When each object's clock was last set back by so little that it may not notice. */
+  private readonly smallSteps = new Map<SimNode, number>()
+
+  constructor(loop: Loop, faults: FaultCounts) {
+    this.loop = loop
+    this.faults = faults
+  }
+
+  get latestRevision(): number {
+    return this.history.at(-1)?.revision ?? 0
+  }
+
+  /** Call this after every event that a member handles. */
+  observe(node: SimNode): void {
+    const seen = node.incarnation?.member?.inspect()
+    if (seen === undefined || seen.uninitialized || seen.restoring) return
+    if (seen.revision > this.latestRevision)
+      this.history.push({ at: this.loop.now, revision: seen.revision })
+  }
+
+  /** Sets a clock back by up to CLOCK_STEP_MS, unless an earlier step still counts. */
+  stepBack(node: SimNode, fraction: number): void {
+    if (this.hasSmallStep(node)) return
+    this.smallSteps.set(node, this.loop.now)
+    node.jump(-fraction * CLOCK_STEP_MS)
+    this.faults.hit('clock jump backward')
+  }
+
+  private hasSmallStep(node: SimNode): boolean {
+    const at = this.smallSteps.get(node) ?? Number.NEGATIVE_INFINITY
+    return this.loop.now - at < 2 * (FRESH_MS + CLOCK_STEP_MS)
+  }
+
+  /** Wraps a member, to check each refresh that it serves as fresh. */
+  watch(member: SimMember, nodeOf: () => SimNode): SimMember {
+    const calls: SimMember['calls'] = (batch, reply) => {
+      const node = nodeOf()
+      const boundMs = FRESH_MS + (this.hasSmallStep(node) ? CLOCK_STEP_MS : 0)
+      // One millisecond is lost to rounding.
+      const due = this.revisionAt(this.loop.now - (boundMs + 1) / node.clockRate)
+      const served = this.served.get(node) ?? 0
+      member.calls(batch, (i, response) => {
+        reply(i, response)
+        const { method, body } = batch[i] ?? {}
+        if (method !== RANGE || !body || decodeCachedCopy(body) === null || !response.body) return
+        if (response.stale) return this.faults.hit('stale refresh')
+        const revision = Number(decode('RangeResponse', response.body).header?.revision)
+        if (revision < due)
+          violated(`${node.object} served revision ${revision} as fresh, long after ${due}`)
+        if (revision < served)
+          violated(`${node.object} served revision ${revision} as fresh after ${served}`)
+        this.served.set(node, Math.max(revision, this.served.get(node) ?? 0))
+      })
+    }
+    return { ...member, calls }
+  }
+
+  /** Sends a refresh directly to an object, whether or not the edge would choose it. */
+  probe(node: SimNode): void {
+    node.call([REFRESH], () => {})
+  }
+
+  /** Reports whether an object has served the latest revision as fresh. */
+  isUpToDate(node: SimNode): boolean {
+    return this.served.get(node) === this.latestRevision
+  }
+
+  /** Checks a read that an app did not mark as stale. No copy outlives `lifetimeMs`. */
+  checkRead(reader: string, startedAt: number, revision: bigint, lifetimeMs: number): void {
+    const due = this.revisionAt(
+      startedAt - (FRESH_MS + CLOCK_STEP_MS + lifetimeMs + 2) / SLOWEST_CLOCK,
+    )
+    if (revision < due) violated(`${reader} read revision ${revision} as fresh, long after ${due}`)
+  }
+
+  private revisionAt(time: number): number {
+    return this.history.findLast(({ at }) => at <= time)?.revision ?? 0
+  }
+}
