@@ -236,18 +236,14 @@ class Scenario {
 
   /** Reports whether every member is up to date, using only calls that do not wake the cluster. */
   private async refreshAllMembers(): Promise<boolean> {
-    const seen = this.objects.nodes.map((node) => ({
-      node,
-      ...node.incarnation?.member?.inspect(),
-    }))
-    const [newest] = seen.toSorted(
-      (a, b) => (b.membership?.version ?? 0) - (a.membership?.version ?? 0),
-    )
-    for (const { node } of seen) this.freshness.probe(node)
-    const members = seen.filter(
-      ({ id }) => id !== undefined && newest?.membership?.ids.includes(id),
-    )
-    return members.length >= 3 && members.every(({ node }) => this.freshness.isUpToDate(node))
+    const { nodes } = this.objects
+    const inspect = (node: SimNode) => node.incarnation?.member?.inspect()
+    const [newest] = nodes
+      .flatMap((node) => inspect(node)?.membership ?? [])
+      .sort((a, b) => b.version - a.version)
+    for (const node of nodes) this.freshness.probe(node)
+    const members = nodes.filter((node) => newest?.ids.includes(inspect(node)?.id ?? 0n))
+    return members.length >= 3 && members.every((node) => this.freshness.isUpToDate(node))
   }
 
   /** Retries `attempt`, which must succeed within a time limit because no faults are active. */
