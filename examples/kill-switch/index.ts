@@ -5,7 +5,7 @@ import { z } from 'zod'
 
 const { QUORATE } = env as { readonly QUORATE: Binding }
 
-// With `maxStale`, an isolate that cannot reach a quorum throws instead of serving an old value.
+// With `maxStale`, a read throws instead of returning a stale value.
 const switches = connect(QUORATE).config(
   'switches/',
   z.object({ payments: z.boolean().default(true) }),
@@ -14,8 +14,8 @@ const switches = connect(QUORATE).config(
 
 /** Fails closed: payments are off unless the switch is known to be on. */
 async function arePaymentsOn(): Promise<boolean> {
-  const snapshot = await switches.snapshot({ timeout: 2000 }).catch(() => null)
-  return snapshot !== null && !snapshot.stale && snapshot.value.payments
+  const { payments } = await switches.get({ timeout: 2000 }).catch(() => ({ payments: false }))
+  return payments
 }
 
 async function setPayments(payments: boolean, message: string): Promise<Response> {

@@ -95,8 +95,8 @@ class App {
     return { revision: Number(entry?.revision) }
   }
 
-  async cached({ staleIfError = false, count = 1 }: Input): Promise<CachedRead[]> {
-    const tracked = this.#cache(staleIfError)
+  async cached({ count = 1 }: Input): Promise<CachedRead[]> {
+    const tracked = this.#cache()
     tracked.usedAt = performance.now()
     const reads: CachedRead[] = []
     while (reads.length < count) {
@@ -162,9 +162,8 @@ class App {
   }
 
   /** The copy's age is observed at the binding, so that it does not depend on the cache's claims. */
-  #cache(staleIfError: boolean): TrackedCache {
-    const name = `${this.#region} ${staleIfError}`
-    const existing = caches.get(name)
+  #cache(): TrackedCache {
+    const existing = caches.get(this.#region)
     if (existing !== undefined) return existing
     const binding = this.#binding()
     const call: EmbeddedBinding['call'] = async (...args) => {
@@ -174,9 +173,9 @@ class App {
         tracked.requestedAt = Math.max(tracked.requestedAt ?? 0, requestedAt)
       return response
     }
-    const cache = this.#connect({ ...binding, call }).cached(PREFIX, { staleIfError })
+    const cache = this.#connect({ ...binding, call }).cached(PREFIX)
     const tracked: TrackedCache = { cache, usedAt: 0, requestedAt: null }
-    caches.set(name, tracked)
+    caches.set(this.#region, tracked)
     return tracked
   }
 }

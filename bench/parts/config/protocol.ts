@@ -7,8 +7,6 @@ export const APP_PATH = '/app/'
 export interface Input {
   /** `put`: whether to settle the write. */
   readonly settle?: boolean
-  /** `cached`: whether to use the cache that serves an expired copy in an outage. */
-  readonly staleIfError?: boolean
   /** `cached`: the number of consecutive reads. */
   readonly count?: number
   /** `coldRead` and `activity`: the names of the members to observe. */

@@ -40,7 +40,7 @@ export async function cachedReads(app: App): Promise<BenchmarkResult> {
   const [normal, outage, unfilled, expired] = [empty(), empty(), empty(), empty()]
   const read = (isRunning: () => boolean, valid: Samples, invalid: Samples) =>
     atRate(REQUESTS_PER_SECOND, isRunning, async () => {
-      const input = { staleIfError: true, count: READS_PER_REQUEST }
+      const input = { count: READS_PER_REQUEST }
       let reads: readonly CachedRead[] = []
       const ms = await timed(async () => {
         reads = await app.call('cached', randomItem(VOTERS), input)
@@ -72,7 +72,7 @@ export async function cachedReads(app: App): Promise<BenchmarkResult> {
     name: 'cached reads',
     tables: [
       {
-        title: `Cached reads with staleIfError: embedded binding, ${app.name} (p50 / p99 in ms)`,
+        title: `Cached reads: embedded binding, ${app.name} (p50 / p99 in ms)`,
         head: ['', 'reads', 'waited', 'read', `HTTP request with ${READS_PER_REQUEST} reads`],
         rows: rows.map(([name, samples]) => [
           name,

@@ -3,8 +3,10 @@ import {
   CALL_OPTIONS,
   check,
   DURATION,
+  FUNCTION,
   invalid,
   matching,
+  PLAIN,
   type Rule,
   STRING,
   settings,
@@ -16,14 +18,14 @@ import type { CachedOptions, CacheSnapshot } from './snapshot.ts'
 
 export const CACHED_OPTIONS: Rule = (value, path) => {
   settings({
-    maxAge: DURATION,
     maxStale: DURATION,
-    staleIfError: (value, path) => typeof value === 'boolean' || DURATION(value, path),
+    fallback: PLAIN,
     shared: matching('a non-empty string', /./s),
+    onError: FUNCTION,
   })(value, path)
-  const { maxAge, maxStale, staleIfError }: CachedOptions = value ?? {}
-  if (maxStale !== undefined && (maxAge !== undefined || staleIfError))
-    invalid(`${path}.maxStale cannot be combined with maxAge or staleIfError`)
+  const { maxStale, fallback }: CachedOptions = value ?? {}
+  if (maxStale !== undefined && fallback)
+    invalid(`${path}.maxStale cannot be combined with fallback, because it makes reads fail closed`)
 }
 
 /** The number of calls to `discardCopies`. */
@@ -37,7 +39,9 @@ export function discardCopies(): void {
 /**
  * An in-memory cache of the keys under a prefix, returned by `q.cached`. While its copy is valid,
  * reads never wait for the network. Once the copy has expired, or this client has written to the
- * prefix, reads wait for a refresh and reject with a `QuorateError` if it fails.
+ * prefix, reads wait for a refresh. In an outage they return the last copy or the `fallback`,
+ * marked stale. They reject with a `QuorateError` if there is neither, or if the cluster denies
+ * access.
  */
 export class PrefixCache {
   readonly #caller: Caller
@@ -87,7 +91,7 @@ export class PrefixCache {
    * consistently, because the cache may be refreshed between two calls to `get`.
    *
    * ```ts
-   * const flags = q.cached('flags/', { staleIfError: true })
+   * const flags = q.cached('flags/')
    * const { entries, revision, stale } = await flags.snapshot()
    * ```
    */

@@ -1,5 +1,5 @@
 /** Sends calls to a cluster, with endpoint failover, safe retries and token renewal. */
-import { cancellationError, isLoadShedding, QuorateError, toError } from './errors.ts'
+import { cancellationError, isLoadShedding, isOverload, QuorateError, toError } from './errors.ts'
 import type { ResponseHeader } from './generated/messages.ts'
 import { Authenticate, LeaseKeepAlive } from './rpc.ts'
 import {
@@ -69,6 +69,11 @@ export type Scope = () => Promise<string | null>
 interface Context extends CallOptions {
   /** The minimum revision that a member must have applied before it serves the read. */
   readonly minRevision?: bigint | undefined
+  /**
+   * Marks the refresh of a cache, which has its own backoff. The call tries each endpoint and then
+   * one more without a delay, and stops at once if the cluster is overloaded.
+   */
+  readonly isRefresh?: boolean
 }
 
 /** Identifies a client's latest write, so that its caches can tell whether they include it. */
@@ -88,8 +93,10 @@ export interface OpenStream<Request> extends Stream<Request> {
   readonly shouldRetry: (error: QuorateError) => boolean
 }
 
-/** Error reasons that the client can resolve by logging in again. */
-const NEEDS_LOGIN = ['invalidAuthToken', 'authOldRevision', 'userEmpty']
+/** Reports whether the client may resolve an error by logging in again. */
+function needsLogin({ reason = '' }: QuorateError): boolean {
+  return ['invalidAuthToken', 'authOldRevision', 'userEmpty'].includes(reason)
+}
 
 /**
  * The retry budget, in milliseconds. It refills in real time, so the cost of a retry is also the
@@ -158,7 +165,7 @@ export class Caller {
   async call<Request, Response>(
     rpc: Rpc<Request, Response>,
     request: Input<Request>,
-    { signal, timeout = this.timeout, minRevision }: Context = {},
+    { signal, timeout = this.timeout, minRevision, isRefresh }: Context = {},
   ): Promise<Response> {
     const requestId = rpc.writes && crypto.getRandomValues(new Uint8Array(16))
     const age = stopwatch()
@@ -168,7 +175,8 @@ export class Caller {
     for (let failures = 1; ; failures++) {
       const transport = this.#transport
       const deadline = createDeadline(timeout - age(), signal)
-      const cancelSlowTimer = after(timeout / 3, () => this.#onSlow(rpc, deadline))
+      const isLastRefresh = isRefresh && failures > this.#transports.length
+      const cancelSlowTimer = after(timeout / 3, () => isLastRefresh || this.#onSlow(rpc, deadline))
       let token: string | undefined
       let isSent = false
       let isLast = false
@@ -201,13 +209,17 @@ export class Caller {
         // If no attempt can have been applied, the next one counts as the first. The cluster can
         // then report a definite outcome if it sheds that attempt too.
         if (isShed && unknownOutcome === undefined) firstSentAt = undefined
-        delayMs = failures < this.#transports.length && !isShed ? 0 : backoff(failures, error)
+        const isImmediate = isRefresh ? !isLastRefresh : failures < this.#transports.length
+        delayMs = isImmediate && !isShed ? 0 : backoff(failures, error)
         // Keepalives are exempt from the budget, so that other calls cannot make a lease expire.
         const isFree = rpc.path === LeaseKeepAlive.path || (!isShed && failures <= FREE_RETRIES)
         const shouldStop = isLast || signal?.aborted || age() + delayMs >= timeout
         if (
           shouldStop ||
+          (isRefresh && isOverload(error)) ||
           !this.#shouldRetry(error, transport, token) ||
+          // A token that has merely expired must not look like a rejection.
+          (isLastRefresh && !(needsLogin(error) && failures <= this.#transports.length + 2)) ||
           !(isFree || this.#trySpend(isShed ? SHED_RETRY_MS : RETRY_MS))
         ) {
           if (unknownOutcome || error.reason === 'writeResponseTooLarge')
@@ -263,7 +275,7 @@ export class Caller {
    * token or switching to the next endpoint.
    */
   #shouldRetry(error: QuorateError, transport: Transport, token: string | undefined): boolean {
-    if (NEEDS_LOGIN.includes(error.reason ?? '')) {
+    if (needsLogin(error)) {
       const { username, token: configuredToken } = this.#credentials
       // Another call may have renewed the token already.
       if ((this.#token ?? undefined) === token) this.#token = undefined

@@ -396,10 +396,8 @@ export class Client {
     options: ConfigOptions = {},
   ): Config<Input, Output> {
     check('config', arguments, CONFIG_PARAMETERS)
-    const { onInvalid, ...cacheOptions } = options
     const keys = this.namespace(prefix)
-    const target = { prefix, schema, keys, caller: this.#caller }
-    return new Config(target, keys.cached('', cacheOptions), onInvalid)
+    return new Config({ prefix, schema, keys, caller: this.#caller }, options)
   }
 
   /**

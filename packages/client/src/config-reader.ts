@@ -1,76 +1,133 @@
 /** Turns the cache's snapshots into validated configurations. Imported on the first read. */
-import { isWorker } from './caller.ts'
-import { ConfigError, type ConfigSchema, type ConfigSnapshot, type Frozen } from './config-types.ts'
-import { fieldsOf, type Validation, validate, withRevisionJSON } from './config-values.ts'
-import type { CacheSnapshot } from './snapshot.ts'
+import { waitUntil } from '#wait-until'
+import type { PrefixCache } from './cached.ts'
+import { type CallOptions, isWorker } from './caller.ts'
+import { ConfigError, type ConfigIssue, type ConfigSnapshot, type Frozen } from './config-types.ts'
+import { fieldsOf, validate, withRevisionJSON } from './config-values.ts'
+import type { ConfigTarget } from './config-writer.ts'
+import { cancellationError } from './errors.ts'
+import { logError, MAX_WAIT_MS, report } from './outage.ts'
+import { type CachedOptions, fallbackOf, type Values } from './snapshot.ts'
+import { pause, stopwatch } from './time.ts'
 
-type Entries = CacheSnapshot['entries']
+/** How often reads that do not wait for it repeat a failed validation, in milliseconds. */
+const RETRY_MS = 1000
 
-/** The validation of one version of the keys. */
+/**
+ * The validation of one version of the keys. Only success is final, because a validator may fail
+ * or hang for reasons of its own, such as a lookup that is down.
+ */
 interface Check<Output> {
-  result?: { readonly value: Frozen<Output> } | ConfigError
-  pending?: Promise<Validation<Output>>
+  valid?: { readonly value: Frozen<Output> }
+  /** The latest failure. */
+  error?: ConfigError
+  /** The latest run of the validator. `running` is set until it ends. */
+  run?: { readonly age: () => number; running?: Promise<void> | undefined }
+  /** The longest that a read has waited in vain for the validator, in milliseconds. */
+  futileMs: number
 }
 
-/** Validates each version of a configuration once, and remembers the last valid one. */
+/** Validates each version of a configuration, and remembers the last valid one. */
 export class ConfigReader<Output> {
-  readonly #prefix: string
-  readonly #schema: ConfigSchema<unknown, Output>
-  readonly #onInvalid: (error: ConfigError) => unknown
+  readonly resets: number
+  readonly #target: ConfigTarget<Output>
+  readonly #options: CachedOptions
+  readonly #cache: PrefixCache
   /** The cache keeps the identity of its entries for as long as they are unchanged. */
-  readonly #checks = new WeakMap<Entries, Check<Output>>()
+  readonly #checks = new WeakMap<Values['entries'], Check<Output>>()
   #readCount = 0
-  /** `read` is the number of the read that returned the value. */
+  /** `read` is the number of the read that returned the value. Never set with `maxStale`. */
   #lastValid: { value: Frozen<Output>; revision: bigint; read: number } | undefined
 
-  constructor(
-    prefix: string,
-    schema: ConfigSchema<unknown, Output>,
-    onInvalid: (error: ConfigError) => unknown = console.error,
-  ) {
-    this.#prefix = prefix
-    this.#schema = schema
-    this.#onInvalid = onInvalid
+  constructor(target: ConfigTarget<Output>, options: CachedOptions, resets: number) {
+    this.resets = resets
+    this.#target = target
+    this.#options = options
+    const fallback = options.fallback && toStored(options.fallback)
+    this.#cache = target.keys.cached('', { ...options, fallback })
+    // Report an invalid fallback now, rather than in the outage that needs it.
+    if (fallback) this.#start(fallbackOf('', fallback), { futileMs: -1 })
   }
 
-  async read({ entries, revision, stale }: CacheSnapshot): Promise<ConfigSnapshot<Output>> {
+  async read(options: CallOptions): Promise<ConfigSnapshot<Output>> {
+    const snapshot = await this.#cache.snapshot(options)
+    const { entries, revision, stale, error } = snapshot
     const read = ++this.#readCount
-    const result = this.#checks.get(entries)?.result ?? (await this.#check(entries))
-    if (result instanceof ConfigError) {
+    const check = this.#checks.get(entries) ?? { futileMs: -1 }
+    if (check.valid === undefined) await this.#validate(snapshot, check, options)
+    if (check.valid === undefined) {
       // The defaults are not a safe fallback: they could undo a kill switch.
-      if (this.#lastValid === undefined) throw result
+      if (this.#lastValid === undefined) throw check.error
       const { value, revision } = this.#lastValid
-      return withRevisionJSON({ value, revision, stale: true, error: result })
+      return withRevisionJSON({ value, revision, stale: true, error: check.error })
     }
-    const { value } = result
+    const { value } = check.valid
+    // The fallback, whose revision is 0, applies only until there is a copy.
+    const canServeStale = revision > 0n && this.#options.maxStale === undefined
     // An asynchronous validator may finish an older version after a newer one.
-    if (read > (this.#lastValid?.read ?? 0)) this.#lastValid = { value, revision, read }
-    return withRevisionJSON({ value, revision, stale, error: undefined })
+    if (canServeStale && read > (this.#lastValid?.read ?? 0))
+      this.#lastValid = { value, revision, read }
+    return withRevisionJSON({ value, revision, stale, error })
   }
 
-  async #check(entries: Entries): Promise<NonNullable<Check<Output>['result']>> {
-    const check = this.#checks.get(entries) ?? {}
-    this.#checks.set(entries, check)
+  /** Runs the validator if that is due. When it returns, `check` has a value or an error. */
+  async #validate(
+    snapshot: Values,
+    check: Check<Output>,
+    { signal, timeout = this.#target.caller.timeout }: CallOptions,
+  ): Promise<void> {
+    this.#checks.set(snapshot.entries, check)
+    const hasResult = this.#lastValid !== undefined
+    const limit = hasResult ? Math.min(timeout, MAX_WAIT_MS) : timeout
+    const canWait = limit > check.futileMs && !(hasResult && check.error)
+    const isRecent = check.run !== undefined && check.run.age() < RETRY_MS
     // In a Worker, a request cannot wait for a validator that another request started, because its
     // I/O ends with that request.
-    if (isWorker || check.pending === undefined)
-      check.pending = validate(this.#schema, fieldsOf(entries.values()))
-    const validation = await check.pending
-    if (check.result !== undefined) return check.result
-    if (validation.issues) {
-      const summary = `the configuration stored under "${this.#prefix}" is invalid`
-      check.result = new ConfigError('FAILED_PRECONDITION', summary, validation.issues)
-      void this.#report(check.result)
-    } else check.result = validation
-    return check.result
+    if (!isRecent || (canWait && (isWorker || !check.run?.running))) this.#start(snapshot, check)
+    if (!canWait) return
+    const { run } = check
+    if (!signal?.aborted) await pause(limit, signal, run?.running)
+    if (signal?.aborted) throw cancellationError(signal.reason)
+    if (check.valid || !run?.running) return
+    check.futileMs = Math.max(check.futileMs, limit)
+    this.#fail(snapshot, check, [{ path: [], message: `the validator took over ${limit} ms` }])
   }
 
-  async #report(error: ConfigError): Promise<void> {
-    const onInvalid = this.#onInvalid
-    try {
-      await onInvalid(error)
-    } catch (thrown) {
-      console.error(thrown)
-    }
+  #start(snapshot: Values, check: Check<Output>): void {
+    const run: Check<Output>['run'] = { age: stopwatch() }
+    const fields = fieldsOf(snapshot.entries.values())
+    run.running = validate(this.#target.schema, fields)
+      // Copying the output runs the app's code too, if it contains a proxy.
+      .catch((thrown: unknown) => ({ issues: [{ path: [], message: String(thrown) }] }))
+      .then((result) => {
+        run.running = undefined
+        if (result.issues) this.#fail(snapshot, check, result.issues)
+        else check.valid ??= result
+      })
+    check.run = run
+    waitUntil(run.running)
   }
+
+  /** Records a failure, and reports it if it is the first for this version. */
+  #fail({ revision }: Values, check: Check<Output>, issues: readonly ConfigIssue[]): void {
+    const subject = revision > 0n ? 'configuration stored under' : 'fallback for'
+    const summary = `the ${subject} "${this.#target.prefix}" is invalid`
+    const error = new ConfigError('FAILED_PRECONDITION', summary, issues)
+    if (!check.error && !check.valid) report(this.#options.onError ?? logError, error)
+    if (error.message !== check.error?.message) check.error = error
+  }
+}
+
+/** Returns the JSON text of each field. An exported file already has it for some values. */
+function toStored(fields: object): Record<string, string> {
+  const toText = (value: unknown): string => {
+    try {
+      if (typeof value === 'string' && /^\s*["[{]/.test(value))
+        return JSON.stringify(JSON.parse(value))
+    } catch {
+      // It is an ordinary string.
+    }
+    return JSON.stringify(value)
+  }
+  return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, toText(value)]))
 }

@@ -73,15 +73,15 @@ type Defined<Input, Output> = keyof {
 export interface ConfigSnapshot<Output> {
   /** The configuration, as `config.get` returns it. */
   readonly value: Frozen<Output>
-  /** A revision at which `value` was the stored configuration. */
+  /** A revision at which `value` was the stored configuration. 0n for the fallback. */
   readonly revision: bigint
   /**
-   * True if `value` is a fallback: either the stored configuration is invalid, or `staleIfError`
-   * is serving an expired copy. A stale value may miss a settled write.
+   * True if `value` is the last valid configuration or the fallback, because the cluster is
+   * unavailable or the stored configuration is invalid. A stale value may miss a settled write.
    */
   readonly stale: boolean
-  /** Set if the stored configuration is invalid. `value` is then the last valid one. */
-  readonly error: ConfigError | undefined
+  /** Why the value is stale. It is a `ConfigError` if the stored configuration is invalid. */
+  readonly error: QuorateError | undefined
 }
 
 /** The result of `config.set`. */

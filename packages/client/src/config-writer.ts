@@ -1,4 +1,5 @@
 /** Validated, atomic changes to a configuration. Imported on the first write. */
+import type { PrefixCache } from './cached.ts'
 import type { Caller, CallOptions } from './caller.ts'
 import { PLAIN } from './check.ts'
 import {
@@ -24,6 +25,7 @@ import type { HistoryOptions, HistoryPage, RollbackOptions, RollbackResult } fro
 import { type Range, toBytes, toText } from './keys.ts'
 import * as op from './operations.ts'
 import { settleWrite } from './settle.ts'
+import type { CachedOptions } from './snapshot.ts'
 import { sleep, stopwatch } from './time.ts'
 import type { CommitOptions, Transaction } from './transaction.ts'
 
@@ -33,6 +35,7 @@ export interface ConfigTarget<Output> {
   readonly schema: ConfigSchema<unknown, Output>
   /** A client whose namespace is the configuration's prefix. */
   readonly keys: {
+    cached(prefix: string, options: CachedOptions): PrefixCache
     getAll(keys: Range, options: op.GetOptions & CallOptions): Promise<op.Entries>
     txn(): Transaction
     history(keys: Range, options: HistoryOptions): Promise<HistoryPage>

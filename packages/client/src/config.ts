@@ -1,22 +1,19 @@
-import { CACHED_OPTIONS, type PrefixCache, resets } from './cached.ts'
+import { CACHED_OPTIONS, resets } from './cached.ts'
 import type { CallOptions } from './caller.ts'
 import {
   CALL_OPTIONS,
   COMMIT,
   check,
-  FUNCTION,
   is,
   isPlain,
   matching,
   optional,
   PLAIN,
   REVISION,
-  type Rule,
   settings,
 } from './check.ts'
 import type { ConfigReader } from './config-reader.ts'
 import type {
-  ConfigError,
   ConfigInput,
   ConfigPatch,
   ConfigResult,
@@ -32,17 +29,11 @@ import type { CommitOptions } from './transaction.ts'
 /** Options for `q.config`. It also accepts the options of `q.cached`. */
 export interface ConfigOptions extends CachedOptions {
   /**
-   * Called when a read finds that the stored configuration is invalid, once for each change to its
-   * keys. Default: `console.error`.
+   * The fields to serve, marked stale, if the cluster is unavailable before the first copy. The
+   * schema validates them and adds its defaults. Pass JSON values, or the file that `quorate
+   * export` writes. As in that file, a string that holds a JSON string, object or array is parsed.
    */
-  readonly onInvalid?: ((error: ConfigError) => unknown) | undefined
-}
-
-const CONFIG_OPTIONS: Rule = (value, path) => {
-  optional(PLAIN)(value, path)
-  const { onInvalid, ...cacheOptions }: ConfigOptions = value ?? {}
-  optional(FUNCTION)(onInvalid, `${path}.onInvalid`)
-  CACHED_OPTIONS(cacheOptions, path)
+  readonly fallback?: Readonly<Record<string, unknown>> | undefined
 }
 
 /** The validation rules for the arguments of `q.config`. */
@@ -52,7 +43,7 @@ export const CONFIG_PARAMETERS = {
     'a Standard Schema, such as z.object(...)',
     (value) => Object(value?.['~standard']).validate,
   ),
-  options: CONFIG_OPTIONS,
+  options: CACHED_OPTIONS,
 }
 
 const COMMIT_OPTIONS = settings(COMMIT)
@@ -67,28 +58,21 @@ const PATCH = is(
  */
 export class Config<Input, Output = Input> {
   readonly #target: ConfigTarget<Output>
-  readonly #cache: PrefixCache
-  readonly #onInvalid: ConfigOptions['onInvalid']
+  readonly #options: ConfigOptions
   #reader: ConfigReader<Output> | undefined
-  /** The number of calls to `discardCopies` before the reader was created. */
-  #resets = 0
 
-  constructor(
-    target: ConfigTarget<Output>,
-    cache: PrefixCache,
-    onInvalid: ConfigOptions['onInvalid'],
-  ) {
+  constructor(target: ConfigTarget<Output>, options: ConfigOptions) {
     this.#target = target
-    this.#cache = cache
-    this.#onInvalid = onInvalid
+    this.#options = { ...options }
   }
 
   /**
    * Returns the configuration from memory, with the schema's defaults and transforms applied. The
    * value is a frozen copy, because all callers share it.
    *
-   * If the stored configuration is invalid, this returns the last valid one that it has read. If
-   * there is none, it rejects with a `ConfigError`.
+   * In an outage, or if the stored configuration is invalid, this returns the last valid one that
+   * it has read, unless `maxStale` is set. If there is none, an outage returns the `fallback` or
+   * rejects with a `QuorateError`, and an invalid configuration rejects with a `ConfigError`.
    *
    * ```ts
    * const { checkout } = await config.get()
@@ -109,13 +93,13 @@ export class Config<Input, Output = Input> {
   async snapshot(options?: CallOptions): Promise<ConfigSnapshot<Output>> {
     check('snapshot', arguments, { options: CALL_OPTIONS })
     // A test that resets the caches must also discard the last valid configuration.
-    if (this.#resets !== resets) this.#reader = undefined
-    this.#resets = resets
-    if (this.#reader === undefined) {
+    if (this.#reader?.resets !== resets) {
       const { ConfigReader } = await import('./lazy.ts')
-      this.#reader ??= new ConfigReader(this.#target.prefix, this.#target.schema, this.#onInvalid)
+      // A concurrent read may have created it while the code was loading.
+      if (this.#reader?.resets !== resets)
+        this.#reader = new ConfigReader(this.#target, this.#options, resets)
     }
-    return this.#reader.read(await this.#cache.snapshot(options))
+    return this.#reader.read(options ?? {})
   }
 
   /**

@@ -144,6 +144,11 @@ export function isLoadShedding(error: QuorateError | undefined): boolean {
   return error?.reason === 'overloaded' || error?.reason === 'writeRateLimited'
 }
 
+/** Like `isLoadShedding`, but includes full queues, for which ordinary calls retry quickly. */
+export function isOverload(error: QuorateError): boolean {
+  return isLoadShedding(error) || error.reason === 'tooManyRequests'
+}
+
 /** Returns the name of a numeric status code. */
 export function codeOf(status: unknown): Code {
   const name = CODES[Number(status)]

@@ -1,34 +1,33 @@
 /** Decides when `q.cached` serves its copy and when it refreshes it. Loaded on the first read. */
 import { waitUntil } from '#wait-until'
 import { type CallOptions, isWorker, type LastWrite } from './caller.ts'
-import { type QuorateError, toError } from './errors.ts'
+import { CopyHolder } from './copy-holder.ts'
+import { cancellationError, isOverload, QuorateError, toError } from './errors.ts'
+import { toText } from './keys.ts'
+import { isRejection, logError, MAX_WAIT_MS, type Outage, outageOf, report } from './outage.ts'
 import { trackWrites } from './own-writes.ts'
-import { loadShared, saveShared, sharedKey } from './shared-cache.ts'
 import {
   type CachedOptions,
   type CacheSnapshot,
   type CacheTarget,
-  type Copy,
-  isOutage,
-  lifetimeOf,
-  mergeCopies,
-  readCopy,
+  fallbackOf,
+  type Values,
 } from './snapshot.ts'
-import { abortable, after, createDeadline, jitteredHalf, sleep, stopwatch } from './time.ts'
+import { after, pause, stopwatch, timeoutError } from './time.ts'
 
+/** The delay after an unsuccessful refresh doubles from the first to the last, in milliseconds. */
+const FIRST_RETRY_MS = 250
+const LAST_RETRY_MS = 4000
+/** Multiplies that delay if a member has shed the refresh. */
+const OVERLOAD_FACTOR = 4
 /**
- * A refresh that takes this many milliseconds indicates an outage. It is also the longest that a
- * read waits if it can fall back on a stale copy.
+ * How long a running refresh delays the next one at least, in milliseconds. It cannot do so
+ * forever: in a Worker, a refresh never finishes if its request is killed.
  */
-const SLOW_REFRESH_MS = 2000
-/** How long a failed or slow refresh counts as evidence of an outage, in milliseconds. */
-const OUTAGE_MS = 10_000
-/** How long an unsuccessful refresh delays the next one, in milliseconds. */
-const RETRY_MS = 5000
-/** Replaces RETRY_MS in a Worker, where a refresh never finishes if its request is killed. */
-const WORKER_RETRY_MS = 1000
-/** How often a read in a Worker checks on another read's refresh, in milliseconds. */
-const POLL_MS = 2
+const RUNNING_MS = 1000
+/** The bounds of the interval at which a waiting read checks for news, in milliseconds. */
+const MIN_POLL_MS = 2
+const MAX_POLL_MS = 100
 
 /** One attempt to replace or revalidate the copy. */
 interface Refresh {
@@ -38,191 +37,170 @@ interface Refresh {
   readonly age: () => number
   /** It started after the client's writes up to this `LastWrite.id`. */
   readonly writeId: number
-  /** Resolves when `outcome` is set. */
-  readonly done: Promise<void>
-  outcome?: 'succeeded' | QuorateError
+  /** The `age` at which the next refresh may start. */
+  nextAt: number
+  /** Set until the refresh has ended. Never rejects. */
+  running?: Promise<void> | undefined
+  error?: QuorateError
 }
 
-/** Holds the copy of one prefix. It has no timer of its own: only reads start refreshes. */
+/** Serves the reads of one cache. It has no timer of its own: only reads start refreshes. */
 export class Refresher {
   readonly resets: number
   readonly #target: CacheTarget
   readonly #options: CachedOptions
   readonly #lastWrite: () => LastWrite
-  #copy: Copy | undefined
-  /** The age of the copy at which a read starts a background refresh, in milliseconds. */
-  #refreshAge = 0
+  readonly #holder: CopyHolder
+  readonly #fallback: Values | undefined
+  readonly #outage: Outage
   /** The refresh that started last. */
-  #refresh: Refresh | undefined
-  /** Set when a refresh is slow or hits an outage, until one succeeds. `age` counts from then. */
-  #outage: Pick<Refresh, 'age' | 'writeId'> | undefined
-  /** Whether the cluster has rejected a refresh since the last success. */
-  #isRejected = false
+  #refresh: Refresh = { id: 0, age: () => 0, writeId: 0, nextAt: 0 }
+  /** The highest ID of a refresh that has renewed the copy. */
+  #renewedId = 0
+  /** The number of times that the delay has doubled since then. */
+  #retries = 0
+  /** Whether an error has been reported since the last prompt response. */
+  #isReported = false
 
   constructor(target: CacheTarget, options: CachedOptions) {
-    this.resets = target.resets
+    const { caller, space, prefix, resets } = target
+    this.resets = resets
     this.#target = target
     this.#options = options
-    this.#lastWrite = trackWrites(target.caller, target.space.range({ prefix: target.prefix }))
+    this.#lastWrite = trackWrites(caller, space.range({ prefix }))
+    this.#holder = new CopyHolder(target, options, this.#lastWrite)
+    this.#fallback = options.fallback && fallbackOf(prefix, options.fallback)
+    this.#outage = outageOf(caller, resets, options.maxStale !== undefined)
   }
 
   async read({
     signal,
     timeout = this.#target.caller.timeout,
   }: CallOptions): Promise<CacheSnapshot> {
-    const writeId = this.#lastWrite().id
-    const valid = this.#validCopy(writeId)
+    const holder = this.#holder
+    const write = this.#lastWrite()
+    const valid = holder.validContent(write.id)
     if (valid !== undefined) {
-      if (valid.age() >= this.#refreshAge) this.#refreshInBackground()
-      return snapshotOf(valid, false)
+      if (holder.isDue && this.#canStart) this.#start(0)
+      return snapshotOf(valid)
     }
-    const stale = this.#staleCopy()
-    if (stale !== undefined && this.#isInOutage(writeId)) {
-      this.#refreshInBackground()
-      return snapshotOf(stale, true)
-    }
-    // Other reads may share the refresh, so this deadline does not cancel it.
-    const deadline = createDeadline(stale ? Math.min(timeout, SLOW_REFRESH_MS) : timeout, signal)
-    try {
-      return snapshotOf(await this.#waitForCopy(writeId, timeout, deadline.signal), false)
-    } catch (error) {
-      if (signal?.aborted || !isOutage(error as QuorateError)) throw error
-      // Another refresh may have succeeded in the meantime.
-      const refreshed = this.#validCopy(writeId)
-      if (refreshed !== undefined) return snapshotOf(refreshed, false)
-      if (stale === undefined || this.#isRejected) throw error
-      return snapshotOf(this.#copy ?? stale, true)
-    } finally {
-      deadline.release()
-    }
+    const renewed = await this.#waitForRenewal(write, timeout, signal)
+    if (renewed !== undefined) return snapshotOf(renewed)
+    const last = holder.rejection ? undefined : this.#lastKnown
+    const error = holder.rejection ?? this.#outageError(last !== undefined)
+    this.#report(error)
+    if (last === undefined) throw error
+    return snapshotOf(last, error)
   }
 
-  /** Returns the copy if it has not expired and includes the client's writes up to `writeId`. */
-  #validCopy(writeId: number): Copy | undefined {
-    const copy = this.#copy
-    return copy && copy.writeId >= writeId && copy.age() < this.#lifetime ? copy : undefined
+  #outageError(isStale: boolean): QuorateError {
+    const { space, prefix } = this.#target
+    const cause = this.#refresh.error ?? this.#outage.error ?? timeoutError()
+    const effect = isStale ? 'serving stale values of' : 'cannot read'
+    const text = `${effect} "${toText(space.key(prefix))}": ${cause.message}`
+    return new QuorateError(cause.code, text, { ...cause, cause })
   }
 
-  /** Returns the copy if `staleIfError` allows serving it. */
-  #staleCopy(): Copy | undefined {
-    const { staleIfError } = this.#options
-    const copy = this.#copy
-    if (!staleIfError || copy === undefined || this.#isRejected) return undefined
-    return staleIfError === true || copy.age() < this.#lifetime + staleIfError ? copy : undefined
+  /** What a read returns if it cannot get a valid copy. */
+  get #lastKnown(): Values | undefined {
+    if (this.#options.maxStale !== undefined) return undefined
+    return this.#holder.content ?? this.#fallback
   }
 
-  get #lifetime(): number {
-    return lifetimeOf(this.#copy, this.#options)
+  get #canStart(): boolean {
+    return this.#refresh.age() >= this.#refresh.nextAt
   }
 
-  /** Reports whether a refresh that started after the write `writeId` has just hit an outage. */
-  #isInOutage(writeId = 0): boolean {
-    const outage = this.#outage
-    return outage !== undefined && outage.writeId >= writeId && outage.age() < OUTAGE_MS
-  }
-
-  get #retryMs(): number {
-    return isWorker && !this.#isInOutage() ? WORKER_RETRY_MS : RETRY_MS
-  }
-
-  #refreshInBackground(): void {
-    const last = this.#refresh
-    if (last === undefined || last.outcome === 'succeeded' || last.age() >= this.#retryMs)
-      this.#start(0)
-  }
-
-  /** Waits for a copy that is valid, or that was requested after this method was called. */
-  async #waitForCopy(writeId: number, timeout: number, signal: AbortSignal): Promise<Copy> {
-    const earlierId = this.#refresh?.id ?? 0
+  /**
+   * Waits for a copy that is valid, or that any refresh requested after this method was called.
+   * Returns undefined if the read should give up.
+   */
+  async #waitForRenewal(write: LastWrite, timeout: number, signal: AbortSignal | undefined) {
+    const holder = this.#holder
+    const waited = stopwatch()
+    const earlierId = this.#refresh.id
+    const knownWriteId = write.unknownId === write.id ? 0 : write.id
+    let own: Refresh | undefined
     for (;;) {
-      signal.throwIfAborted()
-      const last = this.#refresh
-      const canShare =
-        last !== undefined &&
-        last.outcome === undefined &&
-        last.writeId >= writeId &&
-        last.age() < Math.min(this.#lifetime, this.#retryMs)
-      const refresh = canShare ? last : this.#start(timeout)
-      // In a Worker, a request must not await a promise of another request.
-      await (canShare && isWorker ? sleep(POLL_MS, signal) : abortable(signal, refresh.done))
-      const { outcome, id } = refresh
-      if (typeof outcome === 'object') throw outcome
-      const copy = outcome && id > earlierId ? this.#copy : this.#validCopy(writeId)
-      if (copy !== undefined) return copy
+      if (signal?.aborted) throw cancellationError(signal.reason)
+      const content = this.#renewedId > earlierId ? holder.content : holder.validContent(write.id)
+      if (content !== undefined) return content
+      const hasResult = (holder.rejection ?? this.#lastKnown) !== undefined
+      const limit = hasResult ? Math.min(timeout, MAX_WAIT_MS) : timeout
+      const canWait = this.#outage.isWorthWaiting(limit, hasResult, knownWriteId)
+      let last = this.#refresh
+      const isTooOld = last.running && last.id === earlierId && last.age() >= holder.lifetime
+      if (this.#canStart || last.writeId < write.id || (canWait && isTooOld))
+        last = own = this.#start(timeout)
+      if (!canWait || (last.error && (hasResult || !last.error.retryable))) return undefined
+      if (holder.rejection && !last.running) return undefined
+      const left = limit - waited()
+      if (left <= 0) return void this.#outage.onTimeout(write.id, limit)
+      // In a Worker, a request must not await a promise of another request, so it polls.
+      const running = isWorker && last !== own ? undefined : last.running
+      const pollMs = Math.min(MAX_POLL_MS, running ? MAX_POLL_MS : MIN_POLL_MS + waited() / 8)
+      await pause(Math.min(left, pollMs), signal, running)
     }
   }
 
-  /** Starts a refresh with at least the client's timeout. */
+  /** Starts a refresh with at least the client's timeout. Reads share it, so none can cancel it. */
   #start(timeout: number): Refresh {
     const { caller } = this.#target
-    const before = this.#copy
-    const writeId = caller.lastWrite.id
-    // A failure is not reported if another refresh has succeeded since this one started.
-    const onOutage = (): void => {
-      if (this.#copy === before) this.#outage = { age: stopwatch(), writeId }
-    }
-    const cancelSlowTimer = after(SLOW_REFRESH_MS, onOutage)
-    const onSuccess = (): void => {
-      cancelSlowTimer()
-      refresh.outcome = 'succeeded'
-    }
-    const onFailure = (thrown: unknown): void => {
-      cancelSlowTimer()
-      refresh.outcome = toError(thrown)
-      if (isOutage(refresh.outcome)) onOutage()
-      else if (this.#copy === before) this.#isRejected = true
-    }
+    const backoffMs = Math.min(LAST_RETRY_MS, FIRST_RETRY_MS * 2 ** this.#retries)
+    if (this.#canStart) this.#retries++
+    const delayMs = backoffMs * (1 + Math.random() / 2)
     const refresh: Refresh = {
-      id: (this.#refresh?.id ?? 0) + 1,
+      id: this.#refresh.id + 1,
       age: stopwatch(),
-      writeId,
-      done: this.#load(Math.max(timeout, caller.timeout)).then(onSuccess, onFailure),
+      writeId: caller.lastWrite.id,
+      nextAt: Math.max(RUNNING_MS, delayMs),
     }
     this.#refresh = refresh
-    waitUntil(refresh.done)
+    refresh.running = this.#run(refresh, Math.max(timeout, caller.timeout), delayMs)
+    waitUntil(refresh.running)
     return refresh
   }
 
-  /** Updates the copy from the shared cache if that has a recent one, or else from the cluster. */
-  async #load(timeout: number): Promise<void> {
-    const options = this.#options
-    // The shared cache is an optimization: if it fails, the cluster is read instead.
-    const url = options.shared && (await sharedKey(this.#target, options, timeout).catch(() => ''))
-    if (url && (await this.#loadShared(url).catch(() => false))) return
-    const { id, revision, unknownId } = this.#lastWrite()
-    const { content: previous, writeId = 0 } = this.#copy ?? {}
-    const write = id > writeId ? { revision, isUnknown: unknownId > writeId } : undefined
-    const needsQuorum = options.maxStale !== undefined
-    const copy = this.#store(
-      await readCopy(this.#target, { previous, write, needsQuorum, timeout }),
-    )
-    if (url && !copy.content.isShared) await saveShared(url, copy, this.#lifetime).catch(() => {})
+  /** Runs a refresh and records its outcome. Unless it succeeds, the next one waits `delayMs`. */
+  async #run(refresh: Refresh, timeout: number, delayMs: number): Promise<void> {
+    const { id, age, writeId } = refresh
+    // The outcome says nothing about the cluster if a later refresh has already succeeded.
+    const isNews = () => id > this.#renewedId
+    const cancelSlowTimer = after(MAX_WAIT_MS, () => isNews() && this.#outage.onFailure(writeId))
+    try {
+      const isRenewed = await this.#holder.update(timeout)
+      refresh.nextAt = isRenewed ? 0 : age() + delayMs
+      if (!isRenewed || !isNews()) return
+      this.#renewedId = id
+      this.#retries = 0
+      this.#outage.onResponse(age())
+      if (age() < MAX_WAIT_MS) this.#isReported = false
+    } catch (thrown) {
+      const error = toError(thrown)
+      // A shared cache limits the load by itself, and must be checked often to find a new copy.
+      const factor = isOverload(error) && !this.#holder.takesTurns ? OVERLOAD_FACTOR : 1
+      refresh.nextAt = age() + delayMs * factor
+      refresh.error = error
+      if (isRejection(error)) this.#outage.onResponse(age())
+      else if (isNews()) this.#outage.onFailure(writeId, error)
+    } finally {
+      cancelSlowTimer()
+      refresh.running = undefined
+    }
   }
 
-  /** Stores the shared copy and returns true, unless it is due for a refresh or lacks data. */
-  async #loadShared(url: string): Promise<boolean> {
-    const writeId = this.#copy?.writeId ?? 0
-    if (this.#lastWrite().id > writeId) return false
-    const shared = await loadShared(url, writeId)
-    if (shared === undefined || !(shared.age() < lifetimeOf(shared, this.#options) / 2))
-      return false
-    const { cluster, revision } = this.#copy?.content ?? shared.content
-    if (shared.content.cluster !== cluster || shared.content.revision < revision) return false
-    this.#store(shared)
-    return true
-  }
-
-  #store(received: Copy): Copy {
-    this.#copy = mergeCopies(this.#copy, received)
-    this.#refreshAge = jitteredHalf(this.#lifetime)
-    this.#outage = undefined
-    this.#isRejected = false
-    return this.#copy
+  /** Calls `onError` once per outage, even if several caches have the same handler. */
+  #report(error: QuorateError): void {
+    const { onError = logError } = this.#options
+    if (!this.#isReported && !this.#outage.reported.has(onError)) report(onError, error)
+    this.#isReported = true
+    this.#outage.reported.add(onError)
   }
 }
 
-function snapshotOf({ content: { entries, revision } }: Copy, stale: boolean): CacheSnapshot {
-  return Object.defineProperty({ entries, revision, stale }, 'toJSON', { value: snapshotToJSON })
+function snapshotOf({ entries, revision }: Values, error?: QuorateError): CacheSnapshot {
+  const snapshot = { entries, revision, stale: error !== undefined, error }
+  return Object.defineProperty(snapshot, 'toJSON', { value: snapshotToJSON })
 }
 
 function snapshotToJSON(this: CacheSnapshot): unknown {

@@ -1,65 +1,147 @@
-/** Shares the copies behind `q.cached` between the isolates of a data center. */
+/**
+ * Shares the copies behind `q.cached` between the isolates of a data center, through the Cache API.
+ * It is an optimization: if the Cache API fails or is slow, it counts as empty.
+ */
+import { waitUntil } from '#wait-until'
+import { QuorateError } from './errors.ts'
 import { RangeResponse } from './generated/messages.ts'
 import { fromJSON, toJSON } from './json.ts'
-import { KeySpace } from './keys.ts'
-import { type CachedOptions, type CacheTarget, type Copy, contentOf } from './snapshot.ts'
+import {
+  type CachedOptions,
+  type CacheTarget,
+  type Copy,
+  contentOf,
+  type Rejection,
+  UNPREFIXED,
+} from './snapshot.ts'
 import { abortable, createDeadline, stopwatch, wallClock } from './time.ts'
 
-/** The subset of the Workers Cache API used here. All isolates in a data center share it. */
-interface SharedCache {
+/**
+ * The assumed bound on the difference between two clocks in one data center, in milliseconds. Time
+ * synchronization on a local network is accurate to a few milliseconds, so this leaves a wide
+ * margin, and it costs only 5% of the default lifetime.
+ */
+const MAX_SKEW_MS = 250
+/** How long an isolate's call keeps the others from calling, at most, in milliseconds. */
+export const TURN_MS = 1500
+/** How long an entry is kept for new isolates to use in an outage, in seconds. */
+const KEEP_SECONDS = 24 * 3600
+/** How long to wait for the Cache API or for the caller's scope, in milliseconds. */
+const TIMEOUT_MS = 500
+
+/** The subset of the Workers Cache API used here. */
+interface CacheAPI {
   match(url: string): Promise<Response | undefined>
   put(url: string, response: Response): Promise<void>
 }
-const sharedCache = (): SharedCache | undefined =>
-  (globalThis as { readonly caches?: { readonly default?: SharedCache } }).caches?.default
+const cacheAPI = (): CacheAPI | undefined =>
+  (globalThis as { readonly caches?: { readonly default?: CacheAPI } }).caches?.default
 
-/** Keys in the shared cache are stored without the client's prefix. */
-const UNPREFIXED = new KeySpace(new Uint8Array(0))
+/** An entry. A copy also has the fields of a range response. */
+interface Stored {
+  /** The wall clock from before the cluster was called. */
+  readonly at: number
+  readonly lifetime?: number
+  readonly error?: QuorateError
+}
 
 /**
- * Returns the key of a prefix in the shared cache, which is a hash of the caller's scope and the
- * prefix. Returns undefined if the copy cannot be shared.
+ * Returns a random duration of at most `ms`, for probabilistic early expiration. Most are close to
+ * `ms`, and shorter ones are exponentially rare. However many isolates draw one, few are therefore
+ * close to the shortest.
  */
-export async function sharedKey(
-  { caller, space, prefix, resets }: CacheTarget,
-  { shared, maxStale }: CachedOptions,
-  timeout: number,
-): Promise<string | undefined> {
-  if (sharedCache() === undefined) return undefined
-  const { signal, release } = createDeadline(timeout / 3, undefined)
-  try {
-    const scope = await abortable(signal, caller.scope())
+export function randomlyEarly(ms: number): number {
+  return ms * Math.max(0, 1 + Math.log(1 - Math.random()) / 12)
+}
+
+/** The data center's latest copy of one prefix, or the rejection that has replaced it. */
+export class SharedCache {
+  readonly #url: string
+
+  constructor(url: string) {
+    this.#url = url
+  }
+
+  /** Returns undefined if the copy cannot be shared. The key includes the caller's credentials. */
+  static async open(
+    { caller, space, prefix, resets }: CacheTarget,
+    { shared, maxStale }: CachedOptions,
+  ): Promise<SharedCache | undefined> {
+    const scope = cacheAPI() && (await bestEffort(caller.scope))
     if (typeof scope !== 'string') return undefined
     // A cache with `maxStale` must not use a copy that was read without a quorum.
     const name = [scope, shared, space.key(''), space.key(prefix), maxStale !== undefined, resets]
     const hash = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(toJSON(name)))
     // This host does not exist. The URL is used only as a cache key.
-    return `https://cached.quorate.internal/${new Uint8Array(hash).join('-')}`
+    return new SharedCache(`https://cached.quorate.internal/${new Uint8Array(hash).join('-')}`)
+  }
+
+  load(): Promise<Copy | Rejection | undefined> {
+    return bestEffort(async () => {
+      const found = await get(this.#url)
+      if (found === undefined) return undefined
+      const { stored, age } = found
+      const { error, lifetime } = stored
+      if (error) return { error: new QuorateError(error.code, error.message, error), age }
+      const content = { ...contentOf(UNPREFIXED, fromJSON(RangeResponse, stored)), isShared: true }
+      if (!content.revision) return undefined
+      return { content, age, clusterLifetime: lifetime, writeId: 0 }
+    })
+  }
+
+  /** Replaces the entry, unless that would replace a later rejection with a copy. */
+  async save(result: Copy | Rejection): Promise<void> {
+    // A copy that only a stale response has filled is infinitely old.
+    const at = Math.max(0, wallClock() - result.age())
+    if ('error' in result) return put(this.#url, { at, error: result.error })
+    const found = await this.load()
+    if (found && 'error' in found && found.age() - MAX_SKEW_MS < result.age()) return
+    return put(this.#url, { at, lifetime: result.clusterLifetime, ...toResponse(result) })
+  }
+
+  /**
+   * Returns false if another isolate has recently called the cluster, and `copy` is not yet the
+   * result. Otherwise it records this isolate's call. This is not a lock, as the Cache API has
+   * none: isolates that check at the same moment all get the turn.
+   */
+  async takeTurn(copy: Copy | undefined): Promise<boolean> {
+    const url = `${this.#url}/turn`
+    const age = (await bestEffort(() => get(url)))?.age() ?? Number.POSITIVE_INFINITY
+    const isAnswered = copy !== undefined && copy.age() <= age + 2
+    if (!isAnswered && age < MAX_SKEW_MS + randomlyEarly(TURN_MS)) return false
+    waitUntil(put(url, { at: wallClock() }))
+    return true
+  }
+}
+
+/** Returns an entry, and an upper bound on its age. */
+async function get(url: string): Promise<{ stored: Stored; age: () => number } | undefined> {
+  const stored = (await (await cacheAPI()?.match(url))?.json()) as Stored | undefined
+  if (stored === undefined) return undefined
+  const ageAtLoad = wallClock() - stored.at + MAX_SKEW_MS
+  const sinceLoad = stopwatch()
+  // An entry dated further in the future would outlive its lifetime.
+  return ageAtLoad >= 0 ? { stored, age: () => ageAtLoad + sinceLoad() } : undefined
+}
+
+async function put(url: string, entry: object): Promise<void> {
+  const headers = { 'cache-control': `max-age=${KEEP_SECONDS}` }
+  await bestEffort(async () => cacheAPI()?.put(url, new Response(toJSON(entry), { headers })))
+}
+
+/** Returns undefined if `work` fails or is slow. */
+async function bestEffort<T>(work: () => Promise<T>): Promise<T | undefined> {
+  const { signal, release } = createDeadline(TIMEOUT_MS, undefined)
+  try {
+    return await abortable(signal, work())
+  } catch {
+    return undefined
   } finally {
     release()
   }
 }
 
-/** Returns the shared copy, if any. Its age includes the time that it spent in the shared cache. */
-export async function loadShared(url: string, writeId: number): Promise<Copy | undefined> {
-  const response = await sharedCache()?.match(url)
-  if (response === undefined) return undefined
-  const stored = (await response.json()) as { readonly at: number; readonly lifetime?: number }
-  const ageAtLoad = wallClock() - stored.at
-  const sinceLoad = stopwatch()
-  // An entry dated in the future would never expire.
-  if (!(ageAtLoad >= 0)) return undefined
-  return {
-    content: { ...contentOf(UNPREFIXED, fromJSON(RangeResponse, stored)), isShared: true },
-    age: () => ageAtLoad + sinceLoad(),
-    clusterLifetime: stored.lifetime,
-    writeId,
-  }
-}
-
-/** Stores a copy for `lifetime` milliseconds. */
-export async function saveShared(url: string, copy: Copy, lifetime: number): Promise<void> {
-  const { entries, cluster, revision } = copy.content
+function toResponse({ content: { entries, cluster, revision } }: Copy): object {
   const kvs = Array.from(entries.values(), (entry) => ({
     key: entry.keyBytes,
     value: entry.value,
@@ -68,12 +150,5 @@ export async function saveShared(url: string, copy: Copy, lifetime: number): Pro
     version: String(entry.version),
     lease: entry.lease,
   }))
-  const body = toJSON({
-    at: wallClock() - copy.age(),
-    lifetime: copy.clusterLifetime,
-    header: { cluster_id: cluster, revision },
-    kvs,
-  })
-  const headers = { 'cache-control': `max-age=${Math.ceil(lifetime / 1000)}` }
-  await sharedCache()?.put(url, new Response(body, { headers }))
+  return { header: { cluster_id: cluster, revision }, kvs }
 }

@@ -1,41 +1,41 @@
 /** Loads the copies behind `q.cached`, and decides which of two copies to keep. */
 import type { Caller, LastWrite } from './caller.ts'
+import { invalid } from './check.ts'
 import { type Entry, toEntry } from './entry.ts'
-import type { QuorateError } from './errors.ts'
+import { describe, QuorateError } from './errors.ts'
 import type { RangeResponse } from './generated/messages.ts'
-import { type Bytes, compareBytes, type KeySpace } from './keys.ts'
+import { decodeItem } from './internal/items.ts'
+import { type Bytes, compareBytes, KeySpace, toBytes } from './keys.ts'
+import { isRejection } from './outage.ts'
 import { Range } from './rpc.ts'
 import { stopwatch } from './time.ts'
 
 /** Options for `q.cached`. */
 export interface CachedOptions {
   /**
-   * How long a copy may be served, in milliseconds. The default and the upper limit is the
-   * cluster's cache lifetime. Copies come from the nearest member, which may lag or be partitioned,
-   * so this option does not bound the age of the data.
-   */
-  readonly maxAge?: number | undefined
-  /**
-   * Bounds the age of the data, in milliseconds, by refreshing through a quorum. Without a quorum,
-   * reads fail once the data is this old. The cluster's cache lifetime applies if it is shorter.
-   * Cannot be combined with `maxAge` or `staleIfError`.
+   * Makes reads fail closed: they throw instead of returning stale values. It is also the maximum
+   * age of the data in milliseconds, unless the cluster's cache lifetime is shorter. Refreshes then
+   * need a quorum. Cannot be combined with `fallback`.
    */
   readonly maxStale?: number | undefined
   /**
-   * If the cluster is unavailable, serves an expired copy for up to this many more milliseconds, or
-   * indefinitely if `true`. `snapshot()` marks such a copy as stale. Other errors, such as a
-   * revoked permission, still fail the read.
+   * The values to serve, marked stale, if the cluster is unavailable before the cache has its first
+   * copy. Pass the JSON that `quorate export` writes: keys with or without the cached prefix, and
+   * values that are stored as they are if they are strings, and as JSON otherwise.
    */
-  readonly staleIfError?: number | boolean | undefined
+  readonly fallback?: Readonly<Record<string, unknown>> | undefined
   /**
-   * Workers only. If set, the isolates in a data center share cached values under this name, using
-   * the Cache API. Values are shared only between clients with the same cluster, credentials and
-   * prefix. A client with a custom `fetch` or a token function does not share values.
-   *
-   * The age of a shared copy depends on the wall clocks of two machines, so the guarantee for
-   * settled writes does not cover it.
+   * Workers only. If set, the isolates in a data center share copies under this name, using the
+   * Cache API, and take turns at refreshing them. Copies are shared only between clients with the
+   * same cluster, credentials and prefix. A client with a custom `fetch` or a token function does
+   * not share them. The clocks in a data center must differ by at most 250 ms.
    */
   readonly shared?: string | undefined
+  /**
+   * Called once per outage, when reads start to be stale or to fail. `q.config` also calls it once
+   * for each invalid version of the configuration. By default, it logs one line.
+   */
+  readonly onError?: ((error: QuorateError) => unknown) | undefined
 }
 
 /** All keys under a cached prefix at one revision. */
@@ -46,11 +46,16 @@ export interface CacheSnapshot {
    * can use either to memoize derived values.
    */
   readonly entries: ReadonlyMap<string, Entry>
-  /** The cluster's revision when the entries were last read or found to be unchanged. */
+  /** The revision at which the entries were last found to be current. 0n for the fallback. */
   readonly revision: bigint
-  /** Whether the copy is no longer valid, and is served only because of `staleIfError`. */
+  /** True if the entries are an expired copy or the fallback. They may miss a settled write. */
   readonly stale: boolean
+  /** Why the entries are stale. Undefined if they are not. */
+  readonly error: QuorateError | undefined
 }
+
+/** What a read returns: a copy's content, or the fallback. */
+export type Values = Pick<CacheSnapshot, 'entries' | 'revision'>
 
 /** The keys that a cache holds. */
 export interface CacheTarget {
@@ -83,23 +88,43 @@ export interface Copy {
   readonly writeId: number
   /** Content that the copy replaces even if its own revision is lower. */
   readonly replaces?: Content | undefined
+  /** Set on a response if no member could confirm that its data is recent. */
+  readonly isStale?: boolean | undefined
 }
+
+/** The error with which the cluster rejected a refresh, and the time since that was requested. */
+export interface Rejection extends Pick<Copy, 'age'> {
+  readonly error: QuorateError
+}
+
+/** For keys from which the client's prefix has already been removed. */
+export const UNPREFIXED = new KeySpace(new Uint8Array(0))
 
 /** The lifetime of a copy if neither the server nor the options set one, in milliseconds. */
 const DEFAULT_LIFETIME_MS = 5000
 
 /** Returns how long a copy may be served, in milliseconds. */
 export function lifetimeOf(copy: Copy | undefined, options: CachedOptions): number {
-  const own = options.maxStale ?? options.maxAge
+  const own = options.maxStale
   const limit = copy?.clusterLifetime
   return Math.min(own ?? limit ?? DEFAULT_LIFETIME_MS, limit ?? Number.POSITIVE_INFINITY)
 }
 
-/** Reports whether the cluster failed to serve a call, as opposed to rejecting it. */
-export function isOutage({ code, reason }: QuorateError): boolean {
-  // The client is locked out after too many wrong passwords or tokens.
-  if (reason === 'tooManyAttempts') return false
-  return /^(UNAVAILABLE|DEADLINE_EXCEEDED|INTERNAL)$/.test(code) || reason === 'tooManyRequests'
+/** Converts the `fallback` option to entries. */
+export function fallbackOf(prefix: Bytes, fallback: object): Values {
+  const start = toBytes(prefix)
+  const kvs = Object.entries(fallback).map(([name, structure]) => {
+    try {
+      const { key, value } = decodeItem(name, structure)
+      const hasPrefix = compareBytes(key.subarray(0, start.length), start) === 0
+      const fullKey = hasPrefix ? key : new KeySpace(start).key(key)
+      return { key: fullKey, value, mod_revision: 0n, create_revision: 0n, version: 0n, lease: 0n }
+    } catch (error) {
+      return invalid(`cached: options.fallback has an invalid "${name}": ${describe(error)}`)
+    }
+  })
+  kvs.sort((a, b) => compareBytes(a.key, b.key))
+  return contentOf(UNPREFIXED, { kvs })
 }
 
 /** The inputs of one refresh. */
@@ -129,7 +154,10 @@ export async function readCopy(
     : {}
   const read = async (serializable: boolean, ms: number): Promise<Copy> => {
     const request = { ...space.range({ prefix }), serializable, quorate_cache }
-    const response = await caller.call(Range, request, { timeout: ms })
+    const response = await caller.call(Range, request, { timeout: ms, isRefresh: true })
+    // Otherwise, any JSON that a proxy returns with status 200 would look like an empty prefix.
+    if (!response.header?.revision)
+      throw new QuorateError('UNKNOWN', 'the response did not come from the cluster')
     const status = response.quorate_cache
     return {
       content: contentOf(space, response, status?.unchanged ? base : undefined),
@@ -138,6 +166,7 @@ export async function readCopy(
       writeId,
       // A linearizable read is behind an earlier one only if the cluster was restored.
       replaces: serializable ? undefined : previous,
+      isStale: status?.stale,
     }
   }
   if (needsQuorum) return read(false, timeout)
@@ -146,10 +175,12 @@ export async function readCopy(
       return await read(false, timeout / 5)
     } catch (error) {
       // Without a quorum, the outcome stays unknown. That must not stop the cache from working.
-      if (!isOutage(error as QuorateError)) throw error
+      if (isRejection(error as QuorateError)) throw error
     }
   }
   const copy = await read(true, timeout)
+  // There is no quorum, so a linearizable read could only time out.
+  if (copy.isStale) return copy
   const { cluster, revision } = copy.content
   // A Quorate member that is behind the previous copy only lags, and `mergeCopies` keeps that copy.
   // But a restored etcd cluster can keep its ID, and a shared copy can have any revision.
@@ -161,7 +192,7 @@ export async function readCopy(
 /** Returns the content of a response, or `unchanged` at the revision of the response. */
 export function contentOf(
   space: KeySpace,
-  { header, kvs }: RangeResponse,
+  { header, kvs }: Pick<RangeResponse, 'header' | 'kvs'>,
   unchanged?: Content,
 ): Content {
   const entries = kvs.map((kv) => toEntry(space, kv))
@@ -192,6 +223,16 @@ export function mergeCopies(current: Copy | undefined, { replaces, ...next }: Co
     content: keepsOld ? old : { ...received, entries: reuse(old.entries, received.entries) },
     writeId: isSameCluster ? Math.max(current.writeId, next.writeId) : later.writeId,
   }
+}
+
+/** Takes the content of a stale response if it is the first or is newer. Never renews the copy. */
+export function mergeStaleCopy(current: Copy | undefined, received: Copy): Copy {
+  const { content, clusterLifetime } = received
+  if (current === undefined)
+    return { content, clusterLifetime, age: () => Number.POSITIVE_INFINITY, writeId: 0 }
+  const old = current.content
+  if (old.cluster !== content.cluster || old.revision >= content.revision) return current
+  return { ...current, content: { ...content, entries: reuse(old.entries, content.entries) } }
 }
 
 /** Returns `received`, reusing each unchanged entry of `old`, or `old` itself if all are. */

@@ -71,6 +71,23 @@ export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
 }
 
 /**
+ * Resolves after `ms`, or as soon as `signal` is aborted or `until` resolves. In a Worker it uses
+ * `scheduler.wait`, which fake timers leave alone, so that polling works in an app's tests.
+ */
+export async function pause(ms: number, signal?: AbortSignal, until?: Promise<unknown>) {
+  const { scheduler } = globalThis as {
+    readonly scheduler?: { wait?(ms: number, options: object): Promise<void> }
+  }
+  const timer = new AbortController()
+  const wake = (): void => timer.abort()
+  void until?.then(wake)
+  signal?.addEventListener('abort', wake)
+  const waiting = scheduler?.wait?.(Math.min(ms, 2 ** 31), { signal: timer.signal })
+  await (waiting?.catch(() => {}) ?? sleep(ms, timer.signal))
+  signal?.removeEventListener('abort', wake)
+}
+
+/**
  * Returns the delay before the next retry, in milliseconds: exponential backoff with jitter. If
  * `error` sheds load, the delay is at least the one second that its `Retry-After` header asks for.
  */

@@ -197,8 +197,11 @@ test('conditions, operations and other settings are validated', async () => {
     ...[() => q.get('k', { consistency: untyped('strong') }), () => q.stm(untyped(undefined))],
     ...[() => q.getAll(untyped('flags/')), () => op.getAll('k', { sort: untyped('name') })],
     ...[() => q.watch('k', { only: untyped('PUT') }), () => q.lock('k', { lease: untyped(7n) })],
-    ...[() => q.cached('k', { maxStale: 1, maxAge: 1 }), () => q.cached('k', { maxAge: -1 })],
-    () => q.cached('k', { staleIfError: untyped('yes') }),
+    ...[
+      () => q.cached('k', { maxStale: 1, fallback: {} }),
+      () => q.cached('k', { fallback: untyped([]) }),
+    ],
+    () => q.cached('k', { onError: untyped('yes') }),
     ...[() => q.delete({ prefix: '' }, { all: untyped('false') }), () => q.lease(0)],
     ...[() => q.call(untyped('Put'), {}), () => q.call(Put, untyped(undefined))],
     ...[() => q.call(Put, { key: untyped('k') }), () => q.call(Put, { key, lease: untyped(5) })],
@@ -229,7 +232,7 @@ test('minRevision does not weaken a read that is explicitly linearizable', async
 test('the error says what is wrong with a lease and with cached', async () => {
   const q = connect({ url: 'http://127.0.0.1:1' })
   await expect(q.put('a', 'b', untyped({ lease: 10 }))).rejects.toThrow('q.lease(seconds)')
-  expect(() => q.cached('a/', { maxStale: 1, staleIfError: true })).toThrow('cannot be combined')
+  expect(() => q.cached('a/', { maxStale: 1, fallback: {} })).toThrow('cannot be combined')
 })
 
 test('connect explains what is wrong with its target', async () => {

@@ -22,6 +22,8 @@ function cluster(initial: string) {
     lifetime: 10_000 as number | undefined,
     /** The number of revisions that the nearest member is behind. */
     lag: 0,
+    /** Whether serializable responses are marked as stale. */
+    isStale: false,
     /** How long a response takes to arrive. */
     latency: 0,
     /** The ranges that were requested, as `local at 0` or `quorum at 0`. */
@@ -49,34 +51,44 @@ function cluster(initial: string) {
     const unchanged = lifetime && copy?.cluster_id === id && Number(copy.revision) === revision
     const value = b64(values[revision - 1] ?? '')
     const kv = { key: b64('flags/dark'), value, mod_revision: revision }
+    const stale = serializable && server.isStale
     if (latency > 0) await delay(latency)
     return Response.json({
       header: { cluster_id: id, revision },
       kvs: !unchanged && 'flags/dark'.startsWith(unb64(key)) ? [kv] : [],
-      quorate_cache: lifetime === undefined ? undefined : { lifetime_ms: lifetime, unchanged },
+      quorate_cache:
+        lifetime === undefined ? undefined : { lifetime_ms: lifetime, unchanged, stale },
     })
   })
   return server
 }
 
 const url = 'http://etcd.test'
-const denied = async () => Response.json({ code: 7, message: 'denied' }, { status: 403 })
+const denied = async () =>
+  Response.json({ code: 7, message: 'etcdserver: permission denied' }, { status: 403 })
+const shed = (reason: string) => async () =>
+  Response.json({ code: 14, message: '' }, { status: 503, headers: { 'quorate-reason': reason } })
+const fallback = { dark: 'bundled' }
 
-function reader(options?: CachedOptions) {
-  const q = connect({ url, session: false })
+function reader(options?: CachedOptions, q = connect({ url, session: false })) {
   const flags = q.cached('flags/', options)
   /** Reads the flag, and describes the result and how long it took. It runs timers only if needed. */
   const read = async (): Promise<string> => {
     const start = now()
     let result: string | undefined
-    flags.snapshot().then(
-      ({ entries, stale }) =>
-        (result = `${stale ? 'stale ' : ''}${entries.get('flags/dark')?.text()}`),
-      ({ code }) => (result = code),
-    )
+    void flags
+      .snapshot()
+      .then(
+        ({ entries, stale }) => `${stale ? 'stale ' : ''}${entries.get('flags/dark')?.text()}`,
+        ({ code }) => code,
+      )
+      .then((text) => (result = now() > start ? `${text} after ${now() - start}` : text))
     await vi.advanceTimersByTimeAsync(0)
-    while (result === undefined) await vi.advanceTimersToNextTimerAsync()
-    return now() > start ? `${result} after ${now() - start}` : result
+    while (result === undefined) {
+      await vi.advanceTimersToNextTimerAsync()
+      await vi.advanceTimersByTimeAsync(0)
+    }
+    return result
   }
   const readAt = async (ms: number) => {
     await advanceTo(ms)
@@ -122,10 +134,9 @@ describe('refreshing', () => {
 
   test.each([
     [{}, 10_000, 10_000],
-    [{ maxAge: 60_000 }, 10_000, 10_000],
     [{ maxStale: 60_000 }, 10_000, 10_000],
-    [{ maxAge: 1000 }, 10_000, 1000],
-    [{ maxAge: 60_000 }, undefined, 60_000],
+    [{ maxStale: 1000 }, 10_000, 1000],
+    [{ maxStale: 60_000 }, undefined, 60_000],
     [{}, undefined, 5000],
   ])(
     'with %o and a lifetime of %s, a copy expires %i ms after its request',
@@ -165,13 +176,13 @@ describe('refreshing', () => {
   )
 
   test('a read does not accept a response that was requested more than a lifetime before it', async () => {
-    const server = Object.assign(cluster('old'), { lifetime: 1000, latency: 3000 })
+    const server = Object.assign(cluster('old'), { lifetime: 500, latency: 900 })
     const { flags, readAt } = reader()
     const first = flags.get('flags/dark').text()
-    await advanceTo(500)
+    await advanceTo(100)
     server.put('new')
     server.latency = 10
-    expect(await readAt(1500)).toBe('new after 1510')
+    expect(await readAt(600)).toBe('new after 310')
     expect(await first).toBe('old')
   })
 
@@ -266,7 +277,7 @@ describe('own writes', () => {
 
   test.each([
     ['is read through a quorum', undefined, 'written'],
-    ['does not block reads without a quorum', silence(), 'old after 3000'],
+    ['does not block reads without a quorum', silence(), 'stale old after 2000'],
   ])('a write with an unknown outcome %s', async (_, quorumFault, expected) => {
     const server = cluster('old')
     const { q, read } = reader()
@@ -285,7 +296,7 @@ describe('own writes', () => {
     const call = async (method: number) => {
       if (method === Range.method) {
         const kvs = [{ key: bytes('flags/dark'), value: bytes(value) }]
-        return encode(RangeResponse, { kvs })
+        return encode(RangeResponse, { header: { revision: 1n }, kvs })
       }
       value = 'written'
       return { code: 8, text: 'too large', reason: 'writeResponseTooLarge', unknown: false }
@@ -317,66 +328,173 @@ describe('an outage', () => {
     return { server, ...cache }
   }
 
-  test.each([{}, { maxStale: 10_000 }])(
-    'with %o, reads do not wait until the copy expires, and then fail',
-    async (options) => {
-      const { server, readAt } = await outage(options)
-      for (let ms = 0; ms < 10_000; ms += 10) expect(await readAt(ms)).toBe('on')
-      expect(server.calls).toHaveLength(2)
-      expect(await readAt(10_000)).toBe('DEADLINE_EXCEEDED after 15000')
+  test.each([
+    [{}, 'stale on', 'stale on'],
+    [{ maxStale: 10_000 }, 'DEADLINE_EXCEEDED after 15000', 'DEADLINE_EXCEEDED'],
+  ])('with %o, a busy reader gets its copy until that expires', async (options, first, later) => {
+    const { readAt } = await outage(options)
+    for (let ms = 0; ms < 10_000; ms += 10) expect(await readAt(ms)).toBe('on')
+    expect([await readAt(10_000), await readAt(26_000)]).toEqual([first, later])
+  })
+
+  test.each([500, 10_000, 60_000])(
+    'with a read every %i ms, only the first waits and logs, until a refresh succeeds',
+    async (interval) => {
+      const log = vi.spyOn(console, 'error').mockImplementation(() => {})
+      const { server, readAt } = await outage({})
+      for (const outages of [1, 2]) {
+        server.fault = silence
+        expect(await readAt(now() + 20_000)).toMatch(/^stale \w+ after 2000$/)
+        for (let i = 0; i < 40; i++) expect(await readAt(now() + interval)).toMatch(/^stale \w+$/)
+        expect(log).toHaveBeenCalledTimes(outages)
+        server.fault = () => undefined
+        server.put(`v${outages}`)
+        await readAt(now() + 20_000)
+        expect(await readAt(now() + 1)).toBe(`v${outages}`)
+      }
+      expect(log).toHaveBeenCalledWith(
+        'quorate: serving stale values of "flags/": the call timed out',
+      )
     },
   )
 
-  test.each([silence, connectionRefused])(
-    'with staleIfError, only the first read waits, until a refresh succeeds (%o)',
-    async (fault) => {
-      const { server, readAt } = await outage({ staleIfError: true }, fault)
-      expect(await readAt(20_000)).toBe('stale on after 2000')
-      for (let ms = 22_000; ms < 80_000; ms += 500) expect(await readAt(ms)).toBe('stale on')
-      server.fault = () => undefined
-      server.put('new')
-      await readAt(80_000)
-      expect(await readAt(81_000)).toBe('new')
-    },
-  )
+  test('the caches of one client wait and report once', async () => {
+    const onError = vi.fn()
+    const { q, readAt } = await outage({ onError })
+    expect(await readAt(20_000)).toBe('stale on after 2000')
+    expect(await reader({ onError, fallback }, q).read()).toBe('stale bundled')
+    expect(await reader({ onError }, q).read()).toBe('DEADLINE_EXCEEDED after 15000')
+    expect(await reader({ onError }, q).read()).toBe('DEADLINE_EXCEEDED')
+    expect(onError).toHaveBeenCalledOnce()
+  })
 
-  test('a past outage does not make a later read stale', async () => {
-    const { server, readAt } = await outage({ staleIfError: true })
-    await readAt(20_000)
-    await advanceTo(60_000)
+  test('a cache that cannot reach a quorum does not make the others fail', async () => {
+    const server = cluster('on')
+    server.fault = (isLocal) => (isLocal ? undefined : silence())
+    const { q, read } = reader({ maxStale: 1000 })
+    expect(await read()).toBe('DEADLINE_EXCEEDED after 15000')
+    expect(await reader({}, q).read()).toBe('on')
+  })
+
+  test('a reader without a copy waits for recovery, and forgets an old outage', async () => {
+    const server = Object.assign(cluster('on'), {
+      fault: connectionRefused as () => undefined | Promise<never>,
+    })
+    const [early, late] = [reader(), reader()]
+    expect(await late.read()).toBe('UNAVAILABLE after 15000')
+    expect(await late.readAt(60_000)).toBe('UNAVAILABLE')
+    setTimeout(() => Object.assign(server, { fault: () => undefined, latency: 10 }), 3000)
+    expect(await early.read()).toMatch(/^on after [34]\d{3}$/)
+    expect(await late.readAt(200_000)).toBe('on after 10')
+  })
+
+  test('the fallback applies only until there is a copy', async () => {
+    const server = cluster('on')
+    server.fault = silence
+    const { flags, read, readAt } = reader({ fallback: { z: { a: 1 }, 'flags/dark': 'bundled' } })
+    expect([await read(), await read()]).toEqual(['stale bundled after 2000', 'stale bundled'])
+    const entries = (await flags.getAll()).map((entry) => `${entry.key}=${entry.text()}`)
+    expect(entries).toEqual(['flags/dark=bundled', 'flags/z={"a":1}'])
     server.fault = () => undefined
-    server.put('new')
-    expect(await readAt(60_000)).toBe('new')
+    await readAt(10_000)
+    server.fault = connectionRefused
+    expect(await readAt(60_000)).toBe('stale on')
+  })
+
+  test('a cluster that is always slow delays one read, and still updates the copy', async () => {
+    const { server, readAt } = await outage({})
+    Object.assign(server, { fault: () => undefined, latency: 7000, lifetime: 1000 }).put('new')
+    expect(await readAt(20_000)).toBe('stale on after 2000')
+    for (let ms = 40_000; ms < 200_000; ms += 20_000) expect(await readAt(ms)).toBe('stale new')
   })
 
   test('a successful write ends stale reads at once', async () => {
-    const { q, server, read, readAt } = await outage({ staleIfError: true })
+    const { q, server, read, readAt } = await outage({})
     await readAt(20_000)
     server.fault = () => undefined
     await q.put('flags/dark', 'written')
     expect(await read()).toBe('written')
   })
 
-  test('a duration limits staleIfError', async () => {
-    const { readAt } = await outage({ staleIfError: 5000 })
-    expect(await readAt(10_000)).toBe('stale on after 2000')
-    expect(await readAt(14_999)).toBe('stale on')
-    expect(await readAt(15_000)).toBe('DEADLINE_EXCEEDED after 15000')
+  test.each([
+    [200, '<html>'],
+    [200, '{}'],
+    [200, 'null'],
+    [200, '{"header":{"title":"Sign in"},"kvs":[]}'],
+    [401, '{"code":16,"message":"Unauthenticated"}'],
+    [403, '{"error":{"code":403,"message":"Forbidden"}}'],
+    [404, '{"code":5,"message":"Not Found"}'],
+    [404, '<html>'],
+  ])('a proxy’s response with status %i and body %s is an outage', async (status, body) => {
+    const { readAt } = await outage({}, async () => new Response(body, { status }))
+    expect(await readAt(10_000)).toBe('stale on')
+    expect(await reader({ fallback }).read()).toBe('stale bundled')
   })
 
-  test('staleIfError does not hide a denied permission, even if an outage follows', async () => {
-    const { server, readAt } = await outage({ staleIfError: true }, denied)
+  test('a denied permission is an error until a fresh response, whatever follows', async () => {
+    const { server, readAt } = await outage({ fallback }, denied)
     expect(await readAt(5000)).toBe('on')
     expect(await readAt(10_000)).toBe('PERMISSION_DENIED')
+    expect(await reader({ fallback }).read()).toBe('PERMISSION_DENIED')
     server.fault = silence
-    expect(await readAt(11_000)).toBe('DEADLINE_EXCEEDED after 15000')
+    expect(await readAt(15_000)).toBe('PERMISSION_DENIED after 2000')
+    Object.assign(server, { fault: () => undefined, isStale: true })
+    for (const ms of [40_000, 50_000]) expect(await readAt(ms)).toBe('PERMISSION_DENIED')
+    server.isStale = false
+    await readAt(60_000)
+    expect(await readAt(60_001)).toBe('on')
   })
 
-  test('staleIfError does not hide a canceled read', async () => {
-    const { flags } = await outage({ staleIfError: true })
+  test('a token that expires after a lost connection is renewed, and is no rejection', async () => {
+    const server = cluster('on')
+    const expired = async () =>
+      Response.json({ code: 16, message: 'etcdserver: invalid auth token' }, { status: 401 })
+    const faults = [connectionRefused, expired]
+    server.fault = () => faults.shift()?.()
+    const q = connect({ url, username: 'ann', password: 'secret' })
+    expect(await reader({}, q).read()).toBe('on after 100')
+  })
+
+  test.each([
+    ['tooManyRequests', shed('tooManyRequests'), 8],
+    ['overloaded', shed('overloaded'), 8],
+    ['no connection', connectionRefused, 38],
+    ['no response', silence, 36],
+  ])('a busy reader backs off after %s', async (_, fault, maxCalls) => {
+    const { server, readAt } = await outage({}, fault)
+    for (let ms = 0; ms < 65_000; ms += 50) await readAt(ms)
+    expect(server.calls.length - 1).toBeLessThanOrEqual(maxCalls)
+  })
+
+  test('a canceled read fails', async () => {
+    const { flags } = await outage({})
     await advanceTo(10_000)
     const signal = AbortSignal.abort()
     await expect(flags.getAll({ signal })).rejects.toMatchObject({ code: 'CANCELLED' })
+  })
+})
+
+describe('a stale response', () => {
+  test('does not renew the copy or lower its revision, but can raise it', async () => {
+    const server = cluster('old')
+    server.put('on')
+    const { readAt } = reader()
+    await readAt(0)
+    Object.assign(server, { isStale: true, lag: 1 })
+    expect([await readAt(9000), await readAt(10_000)]).toEqual(['on', 'stale on'])
+    server.lag = 0
+    server.put('new')
+    await readAt(20_000)
+    expect(await readAt(20_001)).toBe('stale new')
+    expect(server.calls.filter((call) => call.startsWith('quorum'))).toEqual([])
+  })
+
+  test('gives a new reader its first copy, even if it lacks the client’s own write', async () => {
+    const server = Object.assign(cluster('old'), { isStale: true, lag: 1, latency: 3000 })
+    const { q, read, readAt } = reader()
+    await q.put('flags/dark', 'written')
+    expect([await read(), await readAt(20_000)]).toEqual(['stale old after 3000', 'stale old'])
+    expect(server.calls.filter((call) => call.startsWith('quorum'))).toEqual([])
   })
 })
 
@@ -390,6 +508,9 @@ describe('the shared cache', () => {
     vi.stubGlobal('caches', { default: { match, put } })
     return entries
   }
+
+  const copyIn = (entries: Map<string, string>) =>
+    [...entries].find(([key]) => !key.endsWith('/turn')) as [string, string]
 
   const shared = (prefix: string, options: ConnectOptions = {}, mode: CachedOptions = {}) =>
     connect({ url, session: false, ...options }).cached(prefix, { shared: 'name', ...mode })
@@ -417,16 +538,52 @@ describe('the shared cache', () => {
       expect(await read('flags/', options), Object.keys(options).join()).toBe('fresh')
   })
 
-  test('a shared copy expires when the original does', async () => {
-    sharedCache()
+  const sharing = (options?: CachedOptions) => reader({ shared: 'name', ...options })
+
+  test('a shared copy expires 250 ms early, for the difference between clocks', async () => {
+    const entries = sharedCache()
     const server = cluster('old')
-    await shared('flags/').getAll()
-    server.put('new')
+    await sharing().flags.getAll()
     await advanceTo(4000)
-    const flags = shared('flags/', {}, { maxAge: 60_000 })
-    expect(await flags.get('flags/dark').text()).toBe('old')
-    await advanceTo(10_000)
-    expect(await flags.get('flags/dark').text()).toBe('new')
+    const [early, late] = [sharing(), sharing()]
+    for (const { flags } of [early, late]) await flags.getAll()
+    expect(server.calls).toHaveLength(1)
+    server.fault = connectionRefused
+    expect(await early.readAt(9749)).toBe('old')
+    entries.clear()
+    expect(await late.readAt(9750)).toBe('stale old')
+  })
+
+  test('a new isolate serves the last copy in an outage, but not after a rejection', async () => {
+    sharedCache()
+    const server = cluster('on')
+    const running = sharing()
+    await running.flags.getAll()
+    const readAt = async (ms: number, { flags } = sharing({ fallback })) => {
+      await advanceTo(ms)
+      return flags.snapshot().then(
+        ({ entries, stale }) => `${stale} ${entries.get('flags/dark')?.text()}`,
+        ({ code }) => code,
+      )
+    }
+    server.fault = connectionRefused
+    expect(await readAt(3_600_000)).toBe('true on')
+    server.fault = denied
+    expect(await readAt(3_700_000)).toBe('PERMISSION_DENIED')
+    server.fault = connectionRefused
+    expect(await readAt(3_800_000)).toBe('PERMISSION_DENIED')
+    expect(await readAt(3_900_000, running)).toBe('PERMISSION_DENIED')
+    server.fault = () => undefined
+    expect(await readAt(4_000_000)).toBe('false on')
+  })
+
+  test('a stale response is shared, but not as fresh', async () => {
+    sharedCache()
+    const server = Object.assign(cluster('on'), { isStale: true })
+    await sharing().flags.getAll()
+    await advanceTo(2000)
+    server.fault = connectionRefused
+    expect(await sharing().flags.snapshot()).toMatchObject({ revision: 1n, stale: true })
   })
 
   test('a shared copy does not hide the client’s own write', async () => {
@@ -434,7 +591,7 @@ describe('the shared cache', () => {
     const server = cluster('old')
     const { q, flags } = reader({ shared: 'name' })
     await flags.getAll()
-    const [[key, old]] = [...entries] as [[string, string]]
+    const [key, old] = copyIn(entries)
     await q.put('flags/dark', 'written')
     expect(await flags.get('flags/dark').text()).toBe('written')
     await advanceTo(10_000)
@@ -449,7 +606,7 @@ describe('the shared cache', () => {
       const entries = sharedCache()
       cluster('right')
       await shared('flags/').getAll()
-      const [[key, stored]] = [...entries] as [[string, string]]
+      const [key, stored] = copyIn(entries)
       const planted = stored
         .replace(b64('right'), b64('wrong'))
         .replace('"revision":"1"', `"revision":"${revision}"`)
@@ -458,9 +615,9 @@ describe('the shared cache', () => {
       expect(await flags.get('flags/dark').text()).toBe('wrong')
       await advanceTo(10_000)
       expect(await flags.get('flags/dark').text()).toBe('right')
-      const future = JSON.stringify({ ...JSON.parse(planted), at: Date.now() + 1 })
+      const future = JSON.stringify({ ...JSON.parse(planted), at: Date.now() + 251 })
       for (const invalid of [future, 'not JSON']) {
-        entries.set(key, invalid)
+        entries.set(key, invalid).delete(`${key}/turn`)
         expect(await shared('flags/').get('flags/dark').text()).toBe('right')
       }
     },

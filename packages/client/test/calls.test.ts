@@ -197,7 +197,7 @@ test('aborting one cached read does not abort the others', async () => {
   const released = new Promise<void>((resolve) => {
     release = resolve
   })
-  const fetch = () => released.then(() => Response.json({}))
+  const fetch = () => released.then(() => Response.json({ header: { revision: 1 } }))
   const flags = connect({ url: 'http://etcd.test', session: false, fetch }).cached('flags/', {
     maxStale: 1000,
   })
@@ -213,7 +213,7 @@ test('aborting one cached read does not abort the others', async () => {
 test('a cached read can have a longer timeout than the client’s default', async () => {
   const fetch = (_: string, { signal }: RequestInit) =>
     new Promise<Response>((resolve, reject) => {
-      setTimeout(() => resolve(Response.json({})), 600)
+      setTimeout(() => resolve(Response.json({ header: { revision: 1 } })), 600)
       signal?.addEventListener('abort', () => reject(signal.reason))
     })
   const q = connect({ url: 'http://etcd.test', timeout: 300, session: false, fetch })

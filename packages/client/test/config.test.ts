@@ -21,17 +21,18 @@ afterEach(() => void vi.restoreAllMocks())
 
 /**
  * Returns a configuration under `app/`, and a second client that acts as another writer. The
- * configuration refreshes on every read, unless `options` say otherwise.
+ * configuration refreshes on every read, unless `isCached` is set.
  */
 function setUp<Input extends object, Output>(
   schema: ConfigSchema<Input, Output>,
-  options: ConfigOptions = { maxStale: 0 },
+  { isCached, ...options }: ConfigOptions & { isCached?: boolean } = { maxStale: 0 },
 ) {
   const deployment = Deployment.single()
   const network = {
     calls: 0,
     settleCalls: 0,
     canSettle: true,
+    isDown: false,
     /** Runs before each of the configuration's transactions that write. */
     beforeWrite: async (): Promise<unknown> => undefined,
   }
@@ -47,11 +48,15 @@ function setUp<Input extends object, Output>(
         if (!network.canSettle) return Response.json({ code: 13, message: 'down' }, { status: 500 })
       }
       if (/request_(put|delete)/.test(String(init?.body))) await network.beforeWrite()
-      return send(url, init)
+      if (network.isDown) return new Response('Not found', { status: 404 })
+      const response = await send(url, init)
+      if (isCached) return response
+      const body = (await response.text()).replace(/"lifetime_ms":"\d+"/, '"lifetime_ms":"0"')
+      return new Response(body, response)
     },
   })
-  const reported: ConfigError[] = []
-  const config = q.config('app/', schema, { onInvalid: (e) => reported.push(e), ...options })
+  const reported: Error[] = []
+  const config = q.config('app/', schema, { onError: (e) => reported.push(e), ...options })
   const stored = async () =>
     Object.fromEntries((await other.getAll({ prefix: '' })).map((e) => [e.key, e.text()]))
   /** Runs `write` between the next read and write of `config.set`. */
@@ -172,7 +177,7 @@ test('infers the input type for writes and the read-only output type for reads',
 describe('reads', () => {
   test('come from memory, are validated once per change, and see own writes', async () => {
     const validated = vi.fn(() => true)
-    const { config, network } = setUp(ZOD.refine(validated), {})
+    const { config, network } = setUp(ZOD.refine(validated), { isCached: true })
     // Keep the cached copy fresh, however slow the machine is.
     vi.spyOn(Date, 'now').mockReturnValue(Date.now())
     vi.spyOn(performance, 'now').mockReturnValue(performance.now())
@@ -231,7 +236,7 @@ describe('reads', () => {
     ['has a __proto__ property', '{"__proto__":{"admin":true}}', ['extra', '__proto__']],
     ['is nested too deeply', `${'['.repeat(50_000)}${']'.repeat(50_000)}`, ['extra']],
   ])('keep the last valid configuration if a value %s', async (_, bytes, path) => {
-    const { config, other, reported } = setUp(ZOD)
+    const { config, other, reported } = setUp(ZOD, {})
     const { revision } = await config.set({ checkout: false })
     const { value } = await config.snapshot()
     await other.put(`app/${path[0]}`, bytes)
@@ -256,11 +261,11 @@ describe('reads', () => {
     expect(reported[0]?.message).toMatch(/^the configuration stored under "app\/" is invalid: rate/)
   })
 
-  test('survive a transform and an onInvalid callback that throw', async () => {
+  test('survive a transform and an onError callback that throw', async () => {
     const logged = vi.spyOn(console, 'error').mockImplementation(() => {})
     const origin = z.string().transform((url) => new URL(url).origin)
-    const onInvalid = () => Promise.reject(new Error('cannot report'))
-    const { config, other } = setUp(z.object({ origin }), { maxStale: 0, onInvalid })
+    const onError = () => Promise.reject(new Error('cannot report'))
+    const { config, other } = setUp(z.object({ origin }), { onError })
     await config.set({ origin: 'https://a.test/path' })
     await config.get()
     await other.put('app/origin', '"not a URL"')
@@ -273,14 +278,14 @@ describe('reads', () => {
 
   test('log an invalid configuration by default', async () => {
     const logged = vi.spyOn(console, 'error').mockImplementation(() => {})
-    const { config, other } = setUp(ZOD, { onInvalid: undefined })
+    const { config, other } = setUp(ZOD, { onError: undefined })
     await other.put('app/checkout', '1')
     await rejectedPaths(config.get(), 'FAILED_PRECONDITION')
-    expect(logged.mock.calls).toEqual([[expect.any(ConfigError)]])
+    expect(logged.mock.calls).toEqual([[expect.stringMatching(/^quorate: .* invalid: checkout/)]])
   })
 
   test('resetting the caches also discards the last valid configuration', async () => {
-    const { config, other } = setUp(ZOD)
+    const { config, other } = setUp(ZOD, {})
     await config.get()
     await other.put('app/checkout', '1')
     discardCopies()
@@ -294,7 +299,7 @@ describe('reads', () => {
       started.resolve()
       return finish.promise
     }
-    const { config, other } = setUp(ZOD.refine(slowAtOne))
+    const { config, other } = setUp(ZOD.refine(slowAtOne), {})
     await other.put('app/rateLimit', '1')
     const slow = config.get()
     await started.promise
@@ -304,6 +309,88 @@ describe('reads', () => {
     await slow
     await other.put('app/rateLimit', '0')
     expect((await config.get()).rateLimit).toBe(2)
+  })
+})
+
+describe('the last known good value', () => {
+  useJumpingClock()
+
+  test('is never served with maxStale', async () => {
+    const { config, other } = setUp(ZOD, { maxStale: 0 })
+    await config.get()
+    await other.put('app/checkout', '1')
+    await rejectedPaths(config.get(), 'FAILED_PRECONDITION')
+  })
+
+  test('is the validated fallback, and not the defaults, until there is a copy', async () => {
+    const bare = setUp(ZOD, {})
+    bare.network.isDown = true
+    await expect(bare.config.get()).rejects.toThrow('cannot read "app/": unexpected HTTP 404')
+
+    const schema = ZOD.extend({ plain: z.string().optional(), exported: z.string().optional() })
+    const fallback = { checkout: false, plain: '30', exported: '"a"', hosts: '[ "b" ]' }
+    const { config, other, network } = setUp(schema, { fallback })
+    network.isDown = true
+    expect({ ...(await config.snapshot()) }).toEqual({
+      value: { checkout: false, rateLimit: 100, hosts: ['b'], plain: '30', exported: 'a' },
+      ...{ revision: 0n, stale: true, error: expect.objectContaining({ code: 'UNKNOWN' }) },
+    })
+    await other.put('app/checkout', '1')
+    network.isDown = false
+    await vi.advanceTimersByTimeAsync(1000)
+    await config.get().catch(() => {})
+    await vi.advanceTimersByTimeAsync(1000)
+    await rejectedPaths(config.get(), 'FAILED_PRECONDITION')
+  })
+
+  test('an invalid fallback is reported before an outage needs it', async () => {
+    const { config, reported } = setUp(ZOD, { fallback: { rateLimit: 0 } })
+    expect(await config.get()).toEqual(DEFAULTS)
+    expect(reported).toHaveLength(1)
+    expect(reported[0]?.message).toMatch(/^the fallback for "app\/" is invalid: rateLimit/)
+  })
+
+  /** Returns a configuration whose validator has a lookup that the test can break. */
+  function withLookup() {
+    const lookup = { run: async (): Promise<boolean> => true }
+    const check = v.checkAsync<v.InferOutput<typeof VALIBOT>>(() => lookup.run())
+    const all = setUp(v.pipeAsync(VALIBOT, check), {})
+    const read = async (): Promise<string> => {
+      const start = Date.now()
+      const result = await all.config.snapshot().then(
+        ({ value, stale }) => `${stale ? 'stale ' : ''}${value.rateLimit}`,
+        ({ name }) => name,
+      )
+      return `${result} after ${Math.round((Date.now() - start) / 1000)} s`
+    }
+    return { ...all, lookup, read }
+  }
+  const FAULTS: [string, () => Promise<boolean>, number, number][] = [
+    ['throws', () => Promise.reject(new Error('down')), 0, 0],
+    ['returns false', async () => false, 0, 0],
+    ['hangs', () => new Promise(() => {}), 15, 2],
+  ]
+
+  test.each(FAULTS)('a validator that %s for a while', async (_, fault, coldWait, warmWait) => {
+    const { other, lookup, read, reported } = withLookup()
+    const recover = async () => {
+      lookup.run = async () => true
+      await vi.advanceTimersByTimeAsync(1000)
+      await read()
+      await vi.advanceTimersByTimeAsync(0)
+    }
+    lookup.run = fault
+    expect(await read()).toBe(`ConfigError after ${coldWait} s`)
+    expect(await read()).toBe('ConfigError after 0 s')
+    await recover()
+    expect(await read()).toBe('100 after 0 s')
+    lookup.run = fault
+    await other.put('app/rateLimit', '7')
+    expect(await read()).toBe(`stale 100 after ${warmWait} s`)
+    expect(await read()).toBe('stale 100 after 0 s')
+    await recover()
+    expect(await read()).toBe('7 after 0 s')
+    expect(reported).toHaveLength(2)
   })
 })
 
@@ -541,7 +628,7 @@ describe('set with a function', () => {
 })
 
 test('results and errors work with JSON.stringify', async () => {
-  const { config, other } = setUp(z.object({ at: z.string().transform((at) => new Date(at)) }))
+  const { config, other } = setUp(z.object({ at: z.string().transform((at) => new Date(at)) }), {})
   const roundTrip = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
   const result = await config.set({ at: '2030-01-01' })
   const json = { value: { at: '2030-01-01T00:00:00.000Z' }, revision: String(result.revision) }
@@ -569,7 +656,7 @@ describe('history and rollback', () => {
   })
 
   test('rollback restores every field in one new revision, even if invalid now', async () => {
-    const { config, other, stored } = setUp(ZOD, {})
+    const { config, other, stored } = setUp(ZOD, { isCached: true })
     await other.put('app/users/ann', 'data')
     const before = await config.set({ checkout: false, rateLimit: 5 })
     await config.set({ checkout: RESET, hosts: ['a'] })

@@ -7,16 +7,23 @@ import {
   type FlagValueType,
   type JsonValue,
   type Logger,
+  OpenFeatureEventEmitter,
   type Provider,
+  ProviderEvents,
   type ResolutionDetails,
   StandardResolutionReasons,
 } from '@openfeature/server-sdk'
-import type { CachedOptions, Client, Entry, PrefixCache } from '@quorate/client'
+import type { CachedOptions, CacheSnapshot, Client, Entry, PrefixCache } from '@quorate/client'
 
 /** Options for `QuorateProvider`. It also accepts the options of `q.cached`. */
 export type QuorateProviderOptions = CachedOptions & {
   /** The prefix of the keys that hold the flags. Default: `'flags/'`. */
   readonly prefix?: string | undefined
+  /**
+   * The flags to evaluate if the cluster is unavailable before the first copy, by name. Pass JSON
+   * values, or the file that `quorate export` writes.
+   */
+  readonly fallback?: Readonly<Record<string, unknown>> | undefined
 }
 
 /** Workers forbid `eval`, so targeting rules are interpreted instead of compiled. */
@@ -27,6 +34,7 @@ const FLAGD_OPTIONS = { disableDynamicCodeGeneration: true }
  * either a flagd flag definition, or any other JSON value as a static flag.
  *
  * The provider does no I/O until the first evaluation, so you can register it at module scope.
+ * Its status is that of the latest evaluation: `READY`, `STALE`, or `ERROR` if it has no flags.
  *
  * ```ts
  * OpenFeature.setProvider(new QuorateProvider(q))
@@ -36,12 +44,15 @@ const FLAGD_OPTIONS = { disableDynamicCodeGeneration: true }
 export class QuorateProvider implements Provider {
   readonly metadata = { name: 'quorate' } as const
   readonly runsOn = 'server'
+  readonly events = new OpenFeatureEventEmitter()
   readonly #cache: PrefixCache
+  #lastEvent = ProviderEvents.Ready
   /** Each flag is parsed separately, on first use, so that a malformed flag affects no other. */
   readonly #flags = new WeakMap<Entry, FlagdCore | Error>()
 
   constructor(client: Client, options: QuorateProviderOptions = {}) {
-    const { prefix = 'flags/', ...cacheOptions } = options
+    const { prefix = 'flags/', fallback, ...rest } = options
+    const cacheOptions = { ...rest, fallback: fallback && toStored(fallback) }
     this.#cache = client.namespace(prefix).cached('', cacheOptions)
   }
 
@@ -92,6 +103,7 @@ export class QuorateProvider implements Provider {
     logger: Logger,
   ): Promise<ResolutionDetails<T>> {
     const snapshot = await this.#cache.snapshot().catch((error: Error) => error)
+    this.#updateStatus(snapshot)
     // Do not throw: the SDK would report a QuorateError's gRPC code as its own error code.
     if (snapshot instanceof Error) return failure(fallback, ErrorCode.GENERAL, snapshot.message)
     const entry = snapshot.entries.get(key)
@@ -104,6 +116,31 @@ export class QuorateProvider implements Provider {
     const isStale = snapshot.stale && details.errorCode === undefined
     return isStale ? { ...details, reason: StandardResolutionReasons.STALE } : details
   }
+
+  #updateStatus(result: CacheSnapshot | Error): void {
+    const error = result instanceof Error ? result : result.error
+    const problem = result instanceof Error ? ProviderEvents.Error : ProviderEvents.Stale
+    const event = error === undefined ? ProviderEvents.Ready : problem
+    if (event === this.#lastEvent) return
+    this.#lastEvent = event
+    this.events.emit(event, error && { message: error.message })
+  }
+}
+
+/** Returns the JSON text of each flag. An exported file already has it for some values. */
+function toStored(flags: object): Record<string, string> {
+  if (typeof flags !== 'object' || Array.isArray(flags))
+    throw new TypeError('QuorateProvider: options.fallback must be an object of flags')
+  const toText = (value: unknown): string => {
+    try {
+      if (typeof value === 'string' && /^\s*["[{]/.test(value))
+        return JSON.stringify(JSON.parse(value))
+    } catch {
+      // It is an ordinary string.
+    }
+    return JSON.stringify(value)
+  }
+  return Object.fromEntries(Object.entries(flags).map(([name, value]) => [name, toText(value)]))
 }
 
 function failure<T>(value: T, errorCode: ErrorCode, errorMessage: string): ResolutionDetails<T> {

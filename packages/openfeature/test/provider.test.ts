@@ -1,6 +1,6 @@
 /** The provider behind the real OpenFeature SDK, against the real edge and a real member. */
 import { createRequire } from 'node:module'
-import { OpenFeature } from '@openfeature/server-sdk'
+import { OpenFeature, ProviderEvents } from '@openfeature/server-sdk'
 import { connect } from '@quorate/client'
 import { afterEach, expect, test, vi } from 'vitest'
 import { Deployment, LOCAL_ORIGIN } from '../../../test/worker/deployment.ts'
@@ -8,6 +8,7 @@ import { QuorateProvider, type QuorateProviderOptions } from '../src/index.ts'
 
 afterEach(async () => {
   vi.restoreAllMocks()
+  OpenFeature.clearHandlers()
   await OpenFeature.clearProviders()
 })
 
@@ -174,15 +175,50 @@ test('reads the flags under the given prefix only', async () => {
   expect(await client.getBooleanValue('dark', false)).toBe(true)
 })
 
-test('in an outage, staleIfError serves the last value as STALE, and then the default', async () => {
+/** Returns the provider's events from now on. */
+function recordEvents(): string[] {
+  const events: string[] = []
+  const client = OpenFeature.getClient()
+  for (const event of [ProviderEvents.Ready, ProviderEvents.Stale, ProviderEvents.Error])
+    client.addHandler(event, () => void events.push(event))
+  // The SDK calls a new handler at once for the current status.
+  events.length = 0
+  return events
+}
+
+test('in an outage, serves the last value as STALE, and reports its status', async () => {
   const advance = stopClock()
-  const { client, network } = await setUp({ dark: true, count: 1 }, { staleIfError: 60_000 })
+  const onError = vi.fn()
+  const { client, network } = await setUp({ dark: true, count: 1 }, { onError })
+  const events = recordEvents()
   const details = (key = 'dark') => client.getBooleanDetails(key, false)
   expect(await details()).toMatchObject({ value: true, reason: 'STATIC' })
   network.isDown = true
   advance(10_000)
   expect(await details()).toMatchObject({ value: true, reason: 'STALE' })
   expect(await details('count')).toMatchObject({ reason: 'ERROR', errorCode: 'TYPE_MISMATCH' })
-  advance(100_000)
-  expect(await details()).toMatchObject({ value: false, reason: 'ERROR', errorCode: 'GENERAL' })
+  expect(client.providerStatus).toBe('STALE')
+  network.isDown = false
+  advance(10_000)
+  await expect.poll(details).toMatchObject({ value: true, reason: 'STATIC' })
+  expect(client.providerStatus).toBe('READY')
+  expect(events).toEqual([ProviderEvents.Stale, ProviderEvents.Ready])
+  expect(onError).toHaveBeenCalledOnce()
+})
+
+test('a new provider in an outage evaluates its fallback, or reports ERROR', async () => {
+  const fallback = { staff: STAFF, exported: JSON.stringify(ON_OFF, null, 2), a: '"x"', b: '2' }
+  const { client, network } = await setUp({}, { fallback })
+  network.isDown = true
+  const staff = await client.getBooleanDetails('staff', false, { email: 'ann@example.com' })
+  expect(staff).toMatchObject({ value: true, reason: 'STALE' })
+  expect(await client.getBooleanValue('exported', true)).toBe(false)
+  expect([await client.getStringValue('a', ''), await client.getStringValue('b', '')]).toEqual([
+    'x',
+    '2',
+  ])
+  const bare = await setUp({})
+  bare.network.isDown = true
+  expect(await bare.client.getBooleanDetails('a', true)).toMatchObject({ errorCode: 'GENERAL' })
+  expect(bare.client.providerStatus).toBe('ERROR')
 })

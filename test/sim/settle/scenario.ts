@@ -206,11 +206,11 @@ class Scenario {
   // ---- readers ----
 
   private startReader(region: string, { q }: App): void {
-    const busy = q.cached(PREFIX, { staleIfError: this.prng.chance(0.5) })
+    const busy = q.cached(PREFIX, { onError() {} })
     // Two requests share this cache, so one can find the other's refresh in progress.
     for (let i = 0; i < 2; i++)
       this.repeat(2 * READ_INTERVAL_MS, () => this.readCache(`the app in ${region}`, busy))
-    const quiet = q.cached(PREFIX, this.prng.chance(0.3) ? { maxStale: 60_000 } : {})
+    const quiet = q.cached(PREFIX, this.prng.chance(0.3) ? { maxStale: 60_000 } : { onError() {} })
     this.repeat(700, () => this.readCache(`the quiet app in ${region}`, quiet))
     this.repeat(700, () =>
       this.read(`a serializable read in ${region}`, async () => {
@@ -248,7 +248,7 @@ class Scenario {
     record: (revision: bigint) => void,
   ): Promise<boolean> {
     const [region, app] = this.prng.pick([...this.readers])
-    const cache = app.q.cached(PREFIX)
+    const cache = app.q.cached(PREFIX, { onError() {} })
     const read = () => this.time.spawn(() => this.readCache(`a new app in ${region}`, cache))
     read()
     const result = await this.attempt(name, write)

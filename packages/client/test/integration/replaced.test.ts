@@ -74,7 +74,7 @@ test.each([
       return new Response((await response.text()).replace(/"cluster_id":"\d+"/, '"cluster_id":"1"'))
     },
   })
-  const cached = q.cached('', { maxAge: 600_000 })
+  const cached = q.cached('')
   await cached.getAll()
   names.shift()
   onTestFinished(() => void vi.useRealTimers())

@@ -14,7 +14,7 @@ import { connect } from '@quorate/client'
 import { QuorateProvider } from '@quorate/openfeature'
 
 const q = connect(env.QUORATE)
-OpenFeature.setProvider(new QuorateProvider(q, { staleIfError: true }))
+OpenFeature.setProvider(new QuorateProvider(q))
 const flags = OpenFeature.getClient()
 
 export default {

@@ -11,8 +11,8 @@ const schema = z.object({
 
 /** Creates the app. `dashboardUrl` is linked from the page during local development. */
 export function createApp(q: Client, dashboardUrl?: string) {
-  // Requests share this cache. If no member responds, it keeps serving the last value.
-  const config = q.config('shop/', schema, { staleIfError: true })
+  // Requests share this cache. In an outage, it keeps serving the last value.
+  const config = q.config('shop/', schema)
   const app = new Hono()
 
   app.get('/', async (c) => {

@@ -1,0 +1,91 @@
+/** Recognizes outages, and remembers them so that cached reads wait for each one only once. */
+import { waitUntil } from '#wait-until'
+import type { Caller } from './caller.ts'
+import type { QuorateError } from './errors.ts'
+import { stopwatch } from './time.ts'
+
+/** The longest that a read waits if it has a stale value to return, in milliseconds. */
+export const MAX_WAIT_MS = 2000
+/** After this many milliseconds without news of an outage, reads try again before they fail. */
+const FORGET_MS = 120_000
+
+/** The codes with which a cluster reports its own problems, rather than one with the request. */
+const FAILURES = /^(UNAVAILABLE|DEADLINE_EXCEEDED|INTERNAL|UNKNOWN|DATA_LOSS|CANCELLED|ABORTED)$/
+
+/** Reports whether the cluster rejected a call. Any other error is an outage. */
+export function isRejection({ code, reason, message }: QuorateError): boolean {
+  // A proxy can send any status and any JSON. Quorate sends a reason, and etcd prefixes its texts.
+  const isFromCluster = reason !== undefined || /^(etcdserver|auth|quorate): /.test(message)
+  return isFromCluster && !FAILURES.test(code) && reason !== 'tooManyRequests'
+}
+
+export type ErrorHandler = (error: QuorateError) => unknown
+
+/** The default for `onError`. It leaves out the stack, so that it writes one line. */
+export function logError({ message }: QuorateError): void {
+  console.error(`quorate: ${message}`)
+}
+
+/** Calls the app's handler, which can neither delay nor fail the read. */
+export function report(onError: ErrorHandler, error: QuorateError): void {
+  waitUntil((async () => onError(error))().catch(console.error))
+}
+
+/** What the caches of one client have learned since the cluster last responded promptly. */
+export class Outage {
+  /** The latest failure of a refresh. */
+  error: QuorateError | undefined
+  /** The handlers that have been called for this outage. */
+  reported = new WeakSet<ErrorHandler>()
+  /** Whether a refresh has failed, or has taken `MAX_WAIT_MS`. */
+  #isDown = false
+  /** The longest that a read has waited in vain, in milliseconds. */
+  #futileMs = -1
+  /** The client's latest write at the time of the latest failure. */
+  #writeId = 0
+  #sinceFailure = stopwatch()
+
+  /** Records a refresh that failed or is slow. `writeId` is the client's latest write before it. */
+  onFailure(writeId: number, error = this.error): void {
+    this.error = error
+    this.#isDown = true
+    this.#writeId = Math.max(this.#writeId, writeId)
+    this.#sinceFailure = stopwatch()
+  }
+
+  /** Records a read that has waited `ms` in vain. */
+  onTimeout(writeId: number, ms: number): void {
+    this.#futileMs = Math.max(this.#futileMs, ms)
+    this.#writeId = Math.max(this.#writeId, writeId)
+    this.#sinceFailure = stopwatch()
+  }
+
+  /** Records a response that took `ms`. If responses are slow, the outage has not ended. */
+  onResponse(ms: number): void {
+    this.error = undefined
+    this.#futileMs = -1
+    this.#isDown = ms >= MAX_WAIT_MS
+    if (!this.#isDown) this.reported = new WeakSet()
+  }
+
+  /**
+   * Reports whether a read should wait for up to `ms`. `hasResult` is true if the read has
+   * something to return without a response. `writeId` is the client's latest successful write to
+   * its keys.
+   */
+  isWorthWaiting(ms: number, hasResult: boolean, writeId: number): boolean {
+    if (writeId > this.#writeId) return true
+    if (hasResult) return !this.#isDown && ms > this.#futileMs
+    return ms > this.#futileMs || this.#sinceFailure() >= FORGET_MS
+  }
+}
+
+const outages = new WeakMap<Caller, { resets: number; local: Outage; quorum: Outage }>()
+
+/** Returns a client's record. Caches that need a quorum have their own, as they can fail alone. */
+export function outageOf(caller: Caller, resets: number, needsQuorum: boolean): Outage {
+  let known = outages.get(caller)
+  if (known?.resets !== resets) known = { resets, local: new Outage(), quorum: new Outage() }
+  outages.set(caller, known)
+  return needsQuorum ? known.quorum : known.local
+}
