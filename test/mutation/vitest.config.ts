@@ -1,0 +1,15 @@
+/** The tests that Stryker runs against each mutant. */
+import { defineConfig } from 'vitest/config'
+import '../../scripts/proto/test-codec.ts'
+
+export default defineConfig({
+  test: {
+    include: [
+      'test/member/peer/freshness.test.ts',
+      'test/worker/service/settle.test.ts',
+      'packages/client/test/settle.test.ts',
+    ],
+    silent: true,
+    testTimeout: 30_000,
+  },
+})
