@@ -6,6 +6,8 @@ export default defineConfig({
   test: {
     include: [
       'test/member/peer/freshness.test.ts',
+      'test/member/apply/settlement.test.ts',
+      'test/worker/routing/settle-poll.test.ts',
       'test/worker/service/settle.test.ts',
       'packages/client/test/settle.test.ts',
     ],

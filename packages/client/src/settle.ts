@@ -1,6 +1,6 @@
 /** Waits until a revision is in effect for every reader. Loaded on first use. */
 import type { Caller, CallOptions } from './caller.ts'
-import { cancellationError, type QuorateError, SettleError, toError } from './errors.ts'
+import { cancellationError, QuorateError, SettleError, toError } from './errors.ts'
 import { Settle, type SettleResponse } from './rpc.ts'
 import { createDeadline, sleep, stopwatch } from './time.ts'
 
@@ -73,7 +73,10 @@ export async function settle(
     // The caller abandons an attempt after a third of its timeout, which must exceed a round.
     const options = { signal: deadline.signal, timeout: Math.max(limitMs, 4 * ROUND_MS) }
     const request = { revision, cluster_id: write?.cluster, timeout_ms }
-    return caller.call(Settle, request, options).finally(deadline.release)
+    const response = await caller.call(Settle, request, options).finally(deadline.release)
+    // A proxy's JSON would otherwise count as a response with nothing to wait for.
+    if (response.members.length === 0) throw new QuorateError('UNKNOWN', 'no members were listed')
+    return response
   }
   /** On the monotonic clock, because `stopwatch` errs toward too much elapsed time. */
   let end = Number.POSITIVE_INFINITY

@@ -7,7 +7,8 @@ useVirtualTime()
 type Body = Record<string, unknown>
 
 const header = { cluster_id: '77', revision: '9' }
-const complete = (wait_ms: number) => Response.json({ header, complete: true, wait_ms })
+const complete = (wait_ms: number) =>
+  Response.json({ header, complete: true, wait_ms, members: [{ name: 'm1', reached: true }] })
 
 /** Responds after the requested time, with m3 missing. */
 async function partial({ timeout_ms }: Body): Promise<Response> {
@@ -125,6 +126,26 @@ test.each([
   expect(await outcomeOf(q.settle(9n))).toEqual({ value: { unconfirmed: ['m3'] }, at: 32_000 })
 })
 
+test('a server that never completes, and responds at once, cannot keep the client polling', async () => {
+  const { q } = client(() => Response.json({ header, members: [{ name: 'm3' }], wait_ms: 0 }))
+  expect(await outcomeOf(q.settle(9n))).toEqual({ value: { unconfirmed: ['m3'] }, at: 0 })
+})
+
+test('a response that lists no members is not taken for a confirmation', async () => {
+  const { q } = client(() => Response.json({ header }))
+  expect((await outcomeOf(q.settle(9n))).value).toBeInstanceOf(SettleError)
+})
+
+test('a short timeout leaves time for the first response', async () => {
+  const { q } = client(partial)
+  expect(await outcomeOf(q.settle(9n, { timeout: 400 }))).toMatchObject({ at: 31_200 })
+})
+
+test('the timeout counts across polls', async () => {
+  const { q } = client((request) => (now() < 2000 ? notReached(request) : silence()))
+  expect(await outcomeOf(q.settle(9n, { timeout: 5000 }))).toMatchObject({ at: 5000 })
+})
+
 test('settling fails if the cluster is replaced while it waits', async () => {
   const replaced = () => failure('clusterChanged', 9, 'quorate: the cluster has changed')
   const { q } = client((request) => (now() < 5000 ? partial(request) : replaced()))
@@ -158,7 +179,7 @@ test('progress names the members and the remaining time', async () => {
   expect(onProgress.mock.calls.flat()).toEqual([
     { members, remainingMs: 31_000 },
     { members, remainingMs: 27_000 },
-    { members: [], remainingMs: 700 },
+    { members: members.slice(0, 1), remainingMs: 700 },
   ])
 })
 
@@ -200,8 +221,17 @@ test('a silent server times out, and the error reports the committed write', asy
   })
 })
 
-test('against etcd, the error says that the write is committed', async () => {
-  const { q } = client(() => Response.json({ code: 5, message: 'Not Found' }, { status: 404 }))
-  const { value } = await outcomeOf(q.put('a', 'b', { settle: true }))
-  expect(String(value)).toMatch(/^SettleError: revision 9 is committed.*does not support settling/)
-})
+test.each([
+  [404, { code: 5, message: 'Not Found' }, {}, /does not support settling/],
+  [501, { code: 12, message: 'unknown service' }, {}, /does not support settling/],
+  [404, { code: 5, message: 'quorate: no cluster' }, { 'quorate-reason': 'x' }, /: no cluster$/],
+  [400, { code: 3, message: 'etcdserver: bad' }, {}, /: etcdserver: bad$/],
+])(
+  'after status %i, the error says that the write is committed',
+  async (status, body, headers, why) => {
+    const { q } = client(() => Response.json(body, { status, headers }))
+    const { value } = await outcomeOf(q.put('a', 'b', { settle: true }))
+    expect(String(value)).toMatch(/^SettleError: revision 9 is committed/)
+    expect(String(value)).toMatch(why)
+  },
+)

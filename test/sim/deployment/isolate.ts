@@ -31,7 +31,10 @@ export interface IsolateWorld {
   /** The Worker's variables and bindings, except for MEMBERS. */
   readonly env: object
   readonly limits: Readonly<Record<string, number>>
-  /** Whether responses report membership changes. If not, the edge uses the initial members. */
+  /**
+   * Whether responses report membership changes and the member's time. If not, the edge uses the
+   * initial members and its own clock.
+   */
   readonly reportsMembers?: boolean
   /**
    * Returns the named object, creating it in `region` if needed, or undefined if it is unreachable.
@@ -303,6 +306,7 @@ export class Isolate {
             responses: responses as ICallResponse[],
             boot: fromU64(1n),
             membersVersion,
+            now: (member && node?.now()) ?? 0,
           }
           const body = ResponseBatch.encode(list).finish() as Uint8Array<ArrayBuffer>
           later(() => resolve(new Response(body)))

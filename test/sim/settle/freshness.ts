@@ -82,8 +82,8 @@ export class FreshnessChecker {
   }
 
   /** Sends a refresh directly to an object, whether or not the edge would choose it. */
-  probe(node: SimNode): void {
-    node.call([REFRESH], () => {})
+  probe(node: SimNode, onResponse = (): void => {}): void {
+    node.call([REFRESH], onResponse)
   }
 
   /** Reports whether an object has served the latest revision as fresh. */

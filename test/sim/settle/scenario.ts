@@ -103,6 +103,7 @@ class Scenario {
   successes = 0
   private readonly world: ObjectsWorld
   private readonly prng: Prng
+  private readonly latencyMs: number
   private readonly time: VirtualTime
   private readonly isolateWorld: IsolateWorld
   private readonly chaos: Chaos
@@ -122,7 +123,8 @@ class Scenario {
     const { seed, loop, net, faults, limits } = world
     this.world = world
     this.prng = new Prng(seed, 'course')
-    net.latencyMs = this.prng.pick([1, 1, 5, 40])
+    this.latencyMs = this.prng.pick([1, 1, 5, 40])
+    net.latencyMs = this.latencyMs
     const time = new VirtualTime(loop)
     this.time = time
     const freshness = new FreshnessChecker(loop, faults)
@@ -194,6 +196,7 @@ class Scenario {
     this.repeat(prng.pick([5, 200]), async () =>
       this.freshness.probe(prng.pick(this.objects.nodes)),
     )
+    this.repeat(prng.pick([5000, 60_000]), async () => this.cutOffDuringCheck())
     chaos.start()
     await time.run((seconds || prng.pick([20, 30])) * 1000)
     chaos.heal()
@@ -232,6 +235,23 @@ class Scenario {
     const { prng } = this
     if (prng.chance(0.4)) this.freshness.stepBack(node, prng.float())
     else node.jump(prng.pick([50, 1000, 10_000, -LARGE_STEP_MS]))
+  }
+
+  /** Delays the responses to a member's check, cuts it off, and reads as that check expires. */
+  private cutOffDuringCheck(): void {
+    const { loop, limits, net } = this.world
+    const node = this.prng.pick(this.objects.nodes)
+    node.jump(limits.freshMs)
+    loop.after(0.5 * this.latencyMs, () => {
+      net.latencyMs = limits.freshMs / 15
+    })
+    loop.after(2 * this.latencyMs, () => {
+      net.latencyMs = this.latencyMs
+      this.cutOff(node.object.split(/[/.]/)[1] ?? '')
+    })
+    this.freshness.probe(node, () =>
+      loop.after((limits.freshMs - 3) / node.clockRate, () => this.freshness.probe(node)),
+    )
   }
 
   /** Reports whether every member is up to date, using only calls that do not wake the cluster. */

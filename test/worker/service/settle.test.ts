@@ -3,12 +3,13 @@ import { Code } from '../../../src/errors.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { settleWaitMs } from '../../../src/etcd/settle.ts'
 import { CLOCK_STEP_MS, FRESH_MS, MAX_CACHE_LIFETIME_MS } from '../../../src/limits.ts'
+import { quorate } from '../../../src/proto/generated/member.js'
 import { CONFIG_FORMAT } from '../../../src/version.ts'
 import { callViaBinding } from '../../../src/worker/binding/binding.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
-import { del, manyPuts } from '../../harness/requests.ts'
+import { call, del, manyPuts } from '../../harness/requests.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 import {
@@ -59,6 +60,7 @@ describe('settling', () => {
     d.cluster.sleep()
     const { messages } = d.cluster
     expect(await d.ok(SETTLE, { revision })).toMatchObject({
+      header: { revision: String(revision) },
       complete: true,
       wait_ms: 5207,
       members: ['m1', 'm2', 'm3'].map((name) => ({ name, region: 'wnam', reached: true })),
@@ -188,6 +190,20 @@ describe('settling', () => {
   })
 })
 
+test('a member that has not applied the finalization catches up instead of rejecting', async () => {
+  let maxFormat = CONFIG_FORMAT - 1
+  const cluster = new Cluster({ config: () => ({ maxFormat }) })
+  const { m1, m3 } = cluster
+  maxFormat++
+  cluster.evict()
+  m3.partition()
+  const { FormatChange, SettleGoal } = quorate.member
+  m1.call(call(Method.RAISE_FORMAT, FormatChange, { format: CONFIG_FORMAT }))
+  cluster.sleep()
+  m3.heal()
+  m3.call({ ...call(Method.SETTLE, SettleGoal, { revision: 1 }), minRevision: 1 })
+})
+
 describe('a removed member', () => {
   function removeWhilePartitioned() {
     const d = new Deployment()
@@ -199,7 +215,12 @@ describe('a removed member', () => {
 
   test('is missing until the leader has recorded its confirmation', async () => {
     const { d, learner, revision } = removeWhilePartitioned()
-    expect(await missing(d, revision)).toEqual(['r1'])
+    const startedAt = Date.now()
+    const { members } = await d.ok(SETTLE, { revision, timeout_ms: 300 })
+    expect(Date.now() - startedAt).toBe(300)
+    expect((members as Json[]).filter(({ removed }) => removed)).toEqual([
+      { ID: expect.any(String), name: 'r1', region: 'weur', removed: true },
+    ])
     expect(learner.has('a')).toBe(false)
     learner.heal()
     d.unreachable.add(learner.object)
@@ -312,10 +333,24 @@ describe('the cache lifetime', () => {
     expect(await lifetime(d)).toEqual([1000, settleWaitMs(1000)])
   })
 
+  test('is read through a quorum', async () => {
+    const d = new Deployment()
+    await d.ok(SET, { lifetime_ms: 9000 })
+    d.cluster.m3.partition()
+    expect(d.cluster.m3.tryCall({ method: Method.GET_CACHE_LIFETIME })?.code).toBe(Code.Unavailable)
+  })
+
+  test('is not lowered for writers of a cluster that has replaced the one that was settled', () => {
+    const goal = { cluster: 1, lifetimeVersion: 0 }
+    const shorten = call(Method.SHORTEN_SETTLE_WAIT, quorate.member.SettleGoal, goal)
+    expect(Cluster.single().m1.tryCall(shorten)).toMatchObject({ reason: 'clusterChanged' })
+  })
+
   test('must be given, and is limited', async () => {
     const d = Deployment.single()
     for (const body of [{}, { lifetime: 1 }, { lifetime_ms: MAX_CACHE_LIFETIME_MS + 1 }])
       expect(await failure(d, SET, body)).toMatchObject({ status: 400 })
+    expect(d.sent).toEqual([])
     await d.ok(SET, { lifetime_ms: MAX_CACHE_LIFETIME_MS })
   })
 })
