@@ -1,5 +1,12 @@
 /** Sends calls to a cluster, with endpoint failover, safe retries and token renewal. */
-import { cancellationError, isLoadShedding, isOverload, QuorateError, toError } from './errors.ts'
+import {
+  cancellationError,
+  foreignResponseError,
+  isLoadShedding,
+  isOverload,
+  QuorateError,
+  toError,
+} from './errors.ts'
 import type { ResponseHeader } from './generated/messages.ts'
 import { Authenticate, LeaseKeepAlive } from './rpc.ts'
 import {
@@ -371,6 +378,7 @@ export class Caller {
         { name, password },
         { token: undefined, signal },
       )
+      if (!response.token) throw foreignResponseError()
       return response.token
     } catch (thrown) {
       const error = toError(thrown)

@@ -17,6 +17,8 @@ import {
 import { jitteredHalf, stopwatch } from './time.ts'
 
 export class CopyHolder {
+  /** True until the first lookup in the shared cache has ended. */
+  isLookingUp: boolean
   readonly #target: CacheTarget
   readonly #options: CachedOptions
   readonly #lastWrite: () => LastWrite
@@ -31,6 +33,7 @@ export class CopyHolder {
     this.#target = target
     this.#options = options
     this.#lastWrite = lastWrite
+    this.isLookingUp = options.shared !== undefined
   }
 
   /** The content of the copy, however old. */
@@ -66,35 +69,33 @@ export class CopyHolder {
 
   /** Renews the copy, or throws. Returns false if it leaves the call to another isolate. */
   async update(timeout: number): Promise<boolean> {
-    if (this.#options.shared) this.#shared ??= await SharedCache.open(this.#target, this.#options)
+    if (this.#options.shared)
+      this.#shared ??= await SharedCache.open(this.#target, this.#options, timeout / 3)
     const shared = this.#shared
-    if (shared !== undefined) {
-      const canRelyOnOthers = await this.#loadShared(shared)
-      if (canRelyOnOthers && !this.isDue && !this.#rejection) return true
-      if (canRelyOnOthers && this.takesTurns && !(await shared.takeTurn(this.#copy))) return false
-    }
+    const canShare = shared !== undefined && (await this.#loadShared(shared))
+    this.isLookingUp = false
+    if (canShare && !this.isDue && !this.#rejection) return true
+    if (canShare && this.takesTurns && !(await shared.takeTurn(this.#copy))) return false
     await this.#loadFromCluster(timeout)
     return true
   }
 
-  /** Takes what is new in the shared cache. Returns false if it cannot satisfy this isolate. */
+  /** Takes what is new in the shared cache. Returns false if this isolate needs its own call. */
   async #loadShared(shared: SharedCache): Promise<boolean> {
     const found = await shared.load()
+    if (found === undefined) return false
     const own = this.#copy
-    if (found !== undefined && 'error' in found) {
+    if (found !== null && 'error' in found) {
       if (own === undefined || found.age() < own.age()) this.#rejection = found
-    } else if (found !== undefined) {
+    } else if (found !== null) {
       const { cluster, revision } = own?.content ?? found.content
-      if (found.content.cluster !== cluster || found.content.revision < revision)
-        return found.age() >= this.lifetime && this.#hasOwnWrites
+      const isBehind = found.content.cluster !== cluster || found.content.revision < revision
+      // The other isolates would keep renewing a copy that this one cannot use.
+      if (isBehind && found.age() < this.lifetime) return false
       // The age of the same entry can differ by a rounding error.
-      if (own === undefined || found.content.revision > revision || found.age() + 2 < own.age())
-        this.#store(found)
+      const isNewer = !own || found.content.revision > revision || found.age() + 2 < own.age()
+      if (isNewer && !isBehind) this.#store(found)
     }
-    return this.#hasOwnWrites
-  }
-
-  get #hasOwnWrites(): boolean {
     return this.#lastWrite().id <= (this.#copy?.writeId ?? 0)
   }
 
@@ -105,19 +106,18 @@ export class CopyHolder {
     const write = id > writeId ? { revision, isUnknown: unknownId > writeId } : undefined
     const needsQuorum = this.#options.maxStale !== undefined
     const request = { previous, write, needsQuorum, timeout }
-    const received = await readCopy(this.#target, request).catch(async (thrown: unknown) => {
+    const received = await readCopy(this.#target, request).catch((thrown: unknown) => {
       const error = toError(thrown)
       if (!isRejection(error)) throw error
       this.#rejection = { error, age }
-      await this.#shared?.save(this.#rejection)
+      this.#shared?.save(this.#rejection)
       throw error
     })
     const before = this.#copy
     if (received.isStale) this.#copy = mergeStaleCopy(before, received)
     else this.#store(received)
     const copy = this.#copy as Copy
-    if (copy !== before && !copy.content.isShared && !this.#rejection)
-      await this.#shared?.save(copy)
+    if (copy !== before && !copy.content.isShared && !this.#rejection) this.#shared?.save(copy)
     if (received.isStale)
       throw new QuorateError('UNAVAILABLE', 'no member can confirm that its data is up to date')
   }

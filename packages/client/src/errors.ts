@@ -139,6 +139,11 @@ export function serverError(
   return new QuorateError(code, message, { reason, retryable, outcome })
 }
 
+/** Returns the error for a response with status 200 that lacks what a cluster always sends. */
+export function foreignResponseError(): QuorateError {
+  return new QuorateError('UNKNOWN', 'the response did not come from the cluster')
+}
+
 /** Reports whether the cluster returned `error` in order to reduce its load. */
 export function isLoadShedding(error: QuorateError | undefined): boolean {
   return error?.reason === 'overloaded' || error?.reason === 'writeRateLimited'

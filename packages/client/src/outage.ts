@@ -9,14 +9,16 @@ export const MAX_WAIT_MS = 2000
 /** After this many milliseconds without news of an outage, reads try again before they fail. */
 const FORGET_MS = 120_000
 
-/** The codes with which a cluster reports its own problems, rather than one with the request. */
-const FAILURES = /^(UNAVAILABLE|DEADLINE_EXCEEDED|INTERNAL|UNKNOWN|DATA_LOSS|CANCELLED|ABORTED)$/
+/** The codes with which a cluster rejects a caller or its request, rather than failing. */
+const REJECTIONS =
+  /^(PERMISSION_DENIED|UNAUTHENTICATED|INVALID_ARGUMENT|NOT_FOUND|FAILED_PRECONDITION)$/
 
 /** Reports whether the cluster rejected a call. Any other error is an outage. */
 export function isRejection({ code, reason, message }: QuorateError): boolean {
   // A proxy can send any status and any JSON. Quorate sends a reason, and etcd prefixes its texts.
   const isFromCluster = reason !== undefined || /^(etcdserver|auth|quorate): /.test(message)
-  return isFromCluster && !FAILURES.test(code) && reason !== 'tooManyRequests'
+  // The last case is a client that is locked out after too many wrong passwords or tokens.
+  return isFromCluster && (REJECTIONS.test(code) || reason === 'tooManyAttempts')
 }
 
 export type ErrorHandler = (error: QuorateError) => unknown

@@ -20,11 +20,12 @@ const FIRST_RETRY_MS = 250
 const LAST_RETRY_MS = 4000
 /** Multiplies that delay if a member has shed the refresh. */
 const OVERLOAD_FACTOR = 4
-/**
- * How long a running refresh delays the next one at least, in milliseconds. It cannot do so
- * forever: in a Worker, a refresh never finishes if its request is killed.
- */
-const RUNNING_MS = 1000
+/** How long a running refresh delays the next one, in milliseconds. */
+const RUNNING_MS = 5000
+/** Replaces RUNNING_MS once in a Worker, where a refresh dies if its request is killed. */
+const WORKER_RUNNING_MS = 1000
+/** How long a cache may take to find the data center's copy in a known outage, in milliseconds. */
+const LOOKUP_MS = 100
 /** The bounds of the interval at which a waiting read checks for news, in milliseconds. */
 const MIN_POLL_MS = 2
 const MAX_POLL_MS = 100
@@ -132,14 +133,15 @@ export class Refresher {
       const isTooOld = last.running && last.id === earlierId && last.age() >= holder.lifetime
       if (this.#canStart || last.writeId < write.id || (canWait && isTooOld))
         last = own = this.#start(timeout)
-      if (!canWait || (last.error && (hasResult || !last.error.retryable))) return undefined
+      if (!canWait && !(holder.isLookingUp && last.age() < LOOKUP_MS)) return undefined
+      if (last.error && (hasResult || !last.error.retryable)) return undefined
       if (holder.rejection && !last.running) return undefined
       const left = limit - waited()
       if (left <= 0) return void this.#outage.onTimeout(write.id, limit)
       // In a Worker, a request must not await a promise of another request, so it polls.
       const running = isWorker && last !== own ? undefined : last.running
-      const pollMs = Math.min(MAX_POLL_MS, running ? MAX_POLL_MS : MIN_POLL_MS + waited() / 8)
-      await pause(Math.min(left, pollMs), signal, running)
+      const pollMs = Math.min(left, MAX_POLL_MS, MIN_POLL_MS + waited() / 8)
+      await pause(Math.ceil(pollMs), signal, running)
     }
   }
 
@@ -147,13 +149,14 @@ export class Refresher {
   #start(timeout: number): Refresh {
     const { caller } = this.#target
     const backoffMs = Math.min(LAST_RETRY_MS, FIRST_RETRY_MS * 2 ** this.#retries)
+    const runningMs = isWorker && this.#retries === 0 ? WORKER_RUNNING_MS : RUNNING_MS
     if (this.#canStart) this.#retries++
     const delayMs = backoffMs * (1 + Math.random() / 2)
     const refresh: Refresh = {
       id: this.#refresh.id + 1,
       age: stopwatch(),
       writeId: caller.lastWrite.id,
-      nextAt: Math.max(RUNNING_MS, delayMs),
+      nextAt: Math.max(runningMs, delayMs),
     }
     this.#refresh = refresh
     refresh.running = this.#run(refresh, Math.max(timeout, caller.timeout), delayMs)
@@ -172,7 +175,7 @@ export class Refresher {
       refresh.nextAt = isRenewed ? 0 : age() + delayMs
       if (!isRenewed || !isNews()) return
       this.#renewedId = id
-      this.#retries = 0
+      this.#retries = this.#refresh.nextAt = 0
       this.#outage.onResponse(age())
       if (age() < MAX_WAIT_MS) this.#isReported = false
     } catch (thrown) {

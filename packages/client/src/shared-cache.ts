@@ -1,6 +1,6 @@
 /**
  * Shares the copies behind `q.cached` between the isolates of a data center, through the Cache API.
- * It is an optimization: if the Cache API fails or is slow, it counts as empty.
+ * It is an optimization: if the Cache API fails or is slow, the cluster is read instead.
  */
 import { waitUntil } from '#wait-until'
 import { QuorateError } from './errors.ts'
@@ -26,8 +26,8 @@ const MAX_SKEW_MS = 250
 export const TURN_MS = 1500
 /** How long an entry is kept for new isolates to use in an outage, in seconds. */
 const KEEP_SECONDS = 24 * 3600
-/** How long to wait for the Cache API or for the caller's scope, in milliseconds. */
-const TIMEOUT_MS = 500
+/** How long to wait for the Cache API, in milliseconds. */
+const TIMEOUT_MS = 1000
 
 /** The subset of the Workers Cache API used here. */
 interface CacheAPI {
@@ -66,8 +66,9 @@ export class SharedCache {
   static async open(
     { caller, space, prefix, resets }: CacheTarget,
     { shared, maxStale }: CachedOptions,
+    timeout: number,
   ): Promise<SharedCache | undefined> {
-    const scope = cacheAPI() && (await bestEffort(caller.scope))
+    const scope = cacheAPI() && (await bestEffort(caller.scope, timeout))
     if (typeof scope !== 'string') return undefined
     // A cache with `maxStale` must not use a copy that was read without a quorum.
     const name = [scope, shared, space.key(''), space.key(prefix), maxStale !== undefined, resets]
@@ -76,10 +77,11 @@ export class SharedCache {
     return new SharedCache(`https://cached.quorate.internal/${new Uint8Array(hash).join('-')}`)
   }
 
-  load(): Promise<Copy | Rejection | undefined> {
+  /** Returns null if there is no entry, or undefined if it cannot be read. */
+  load(): Promise<Copy | Rejection | null | undefined> {
     return bestEffort(async () => {
       const found = await get(this.#url)
-      if (found === undefined) return undefined
+      if (found === undefined) return null
       const { stored, age } = found
       const { error, lifetime } = stored
       if (error) return { error: new QuorateError(error.code, error.message, error), age }
@@ -89,14 +91,16 @@ export class SharedCache {
     })
   }
 
-  /** Replaces the entry, unless that would replace a later rejection with a copy. */
-  async save(result: Copy | Rejection): Promise<void> {
+  /** Replaces the entry in the background, unless it is a later rejection. */
+  save(result: Copy | Rejection): void {
     // A copy that only a stale response has filled is infinitely old.
     const at = Math.max(0, wallClock() - result.age())
-    if ('error' in result) return put(this.#url, { at, error: result.error })
-    const found = await this.load()
-    if (found && 'error' in found && found.age() - MAX_SKEW_MS < result.age()) return
-    return put(this.#url, { at, lifetime: result.clusterLifetime, ...toResponse(result) })
+    const fields = 'error' in result ? { error: result.error } : toFields(result)
+    const saving = this.load().then(async (found) => {
+      const isSuperseded = found && 'error' in found && found.age() - MAX_SKEW_MS < result.age()
+      if (!isSuperseded) await put(this.#url, { at, ...fields })
+    })
+    waitUntil(saving)
   }
 
   /**
@@ -130,8 +134,8 @@ async function put(url: string, entry: object): Promise<void> {
 }
 
 /** Returns undefined if `work` fails or is slow. */
-async function bestEffort<T>(work: () => Promise<T>): Promise<T | undefined> {
-  const { signal, release } = createDeadline(TIMEOUT_MS, undefined)
+async function bestEffort<T>(work: () => Promise<T>, ms = TIMEOUT_MS): Promise<T | undefined> {
+  const { signal, release } = createDeadline(ms, undefined)
   try {
     return await abortable(signal, work())
   } catch {
@@ -141,7 +145,7 @@ async function bestEffort<T>(work: () => Promise<T>): Promise<T | undefined> {
   }
 }
 
-function toResponse({ content: { entries, cluster, revision } }: Copy): object {
+function toFields({ content: { entries, cluster, revision }, clusterLifetime }: Copy): object {
   const kvs = Array.from(entries.values(), (entry) => ({
     key: entry.keyBytes,
     value: entry.value,
@@ -150,5 +154,5 @@ function toResponse({ content: { entries, cluster, revision } }: Copy): object {
     version: String(entry.version),
     lease: entry.lease,
   }))
-  return { header: { cluster_id: cluster, revision }, kvs }
+  return { lifetime: clusterLifetime, header: { cluster_id: cluster, revision }, kvs }
 }

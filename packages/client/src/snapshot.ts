@@ -2,7 +2,7 @@
 import type { Caller, LastWrite } from './caller.ts'
 import { invalid } from './check.ts'
 import { type Entry, toEntry } from './entry.ts'
-import { describe, QuorateError } from './errors.ts'
+import { describe, foreignResponseError, type QuorateError } from './errors.ts'
 import type { RangeResponse } from './generated/messages.ts'
 import { decodeItem } from './internal/items.ts'
 import { type Bytes, compareBytes, KeySpace, toBytes } from './keys.ts'
@@ -156,8 +156,7 @@ export async function readCopy(
     const request = { ...space.range({ prefix }), serializable, quorate_cache }
     const response = await caller.call(Range, request, { timeout: ms, isRefresh: true })
     // Otherwise, any JSON that a proxy returns with status 200 would look like an empty prefix.
-    if (!response.header?.revision)
-      throw new QuorateError('UNKNOWN', 'the response did not come from the cluster')
+    if (!response.header?.revision) throw foreignResponseError()
     const status = response.quorate_cache
     return {
       content: contentOf(space, response, status?.unchanged ? base : undefined),

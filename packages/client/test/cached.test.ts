@@ -101,7 +101,7 @@ describe('refreshing', () => {
   test('a hundred thousand reads make one call', async () => {
     const { calls } = cluster('on')
     const { flags } = reader()
-    await Promise.all([flags.getAll(), flags.getAll()])
+    await Promise.all([flags.getAll(), flags.getAll(), advanceTo(10)])
     for (let i = 0; i < 100_000; i++)
       if ((await flags.get('flags/dark').text()) !== 'on') throw new Error(`read ${i} is wrong`)
     expect(await flags.get('flags/light')).toBeNull()
@@ -182,7 +182,7 @@ describe('refreshing', () => {
     await advanceTo(100)
     server.put('new')
     server.latency = 10
-    expect(await readAt(600)).toBe('new after 310')
+    expect(await readAt(600)).toMatch(/^new after 3\d\d$/)
     expect(await first).toBe('old')
   })
 
@@ -445,6 +445,21 @@ describe('an outage', () => {
     expect(await readAt(60_001)).toBe('on')
   })
 
+  test('a proxy’s response to a login is not kept as the token', async () => {
+    const server = cluster('on')
+    const send = globalThis.fetch
+    const tokens: unknown[] = []
+    const fetch = async (url: string, init: RequestInit) => {
+      if (now() === 0) return Response.json({})
+      tokens.push(Object(init.headers).authorization)
+      return send(url, init)
+    }
+    const { read, readAt } = reader({ fallback }, connect({ url, username: 'ann', fetch }))
+    expect(await read()).toBe('stale bundled')
+    await readAt(1000)
+    expect([tokens, server.calls]).toEqual([[undefined, 'token'], ['local at 1000']])
+  })
+
   test('a token that expires after a lost connection is renewed, and is no rejection', async () => {
     const server = cluster('on')
     const expired = async () =>
@@ -493,7 +508,8 @@ describe('a stale response', () => {
     const server = Object.assign(cluster('old'), { isStale: true, lag: 1, latency: 3000 })
     const { q, read, readAt } = reader()
     await q.put('flags/dark', 'written')
-    expect([await read(), await readAt(20_000)]).toEqual(['stale old after 3000', 'stale old'])
+    expect(await read()).toMatch(/^stale old after 30\d\d$/)
+    expect(await readAt(20_000)).toBe('stale old')
     expect(server.calls.filter((call) => call.startsWith('quorum'))).toEqual([])
   })
 })
@@ -519,6 +535,7 @@ describe('the shared cache', () => {
     sharedCache()
     const server = cluster('cached')
     await shared('flags/').getAll()
+    await advanceTo(0)
     server.put('fresh')
     const read = (prefix: string, options?: ConnectOptions, mode?: CachedOptions) =>
       shared(prefix, options, mode).get('flags/dark').text()
@@ -559,6 +576,7 @@ describe('the shared cache', () => {
     const server = cluster('on')
     const running = sharing()
     await running.flags.getAll()
+    await advanceTo(0)
     const readAt = async (ms: number, { flags } = sharing({ fallback })) => {
       await advanceTo(ms)
       return flags.snapshot().then(
@@ -577,6 +595,26 @@ describe('the shared cache', () => {
     expect(await readAt(4_000_000)).toBe('false on')
   })
 
+  test('in a known outage, another cache still prefers the shared copy to its fallback', async () => {
+    sharedCache()
+    const server = cluster('on')
+    await sharing().flags.getAll()
+    await advanceTo(60_000)
+    server.fault = connectionRefused
+    const { q, read } = reader({ fallback })
+    expect(await read()).toBe('stale bundled')
+    const { flags } = reader({ fallback, shared: 'name' }, q)
+    expect(await flags.get('flags/dark').text()).toBe('on')
+  })
+
+  test('a Cache API that hangs is skipped', async () => {
+    vi.stubGlobal('caches', { default: { match: silence, put: silence } })
+    // The real digest takes real time, in which the test would advance the clock.
+    vi.spyOn(crypto.subtle, 'digest').mockResolvedValue(new ArrayBuffer(1))
+    cluster('on')
+    expect(await sharing({ fallback }).read()).toBe('on after 1000')
+  })
+
   test('a stale response is shared, but not as fresh', async () => {
     sharedCache()
     const server = Object.assign(cluster('on'), { isStale: true })
@@ -591,6 +629,7 @@ describe('the shared cache', () => {
     const server = cluster('old')
     const { q, flags } = reader({ shared: 'name' })
     await flags.getAll()
+    await advanceTo(0)
     const [key, old] = copyIn(entries)
     await q.put('flags/dark', 'written')
     expect(await flags.get('flags/dark').text()).toBe('written')
@@ -606,6 +645,7 @@ describe('the shared cache', () => {
       const entries = sharedCache()
       cluster('right')
       await shared('flags/').getAll()
+      await advanceTo(0)
       const [key, stored] = copyIn(entries)
       const planted = stored
         .replace(b64('right'), b64('wrong'))

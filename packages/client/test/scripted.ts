@@ -12,6 +12,8 @@ let start = 0
 export function useVirtualTime(): void {
   beforeEach(() => {
     vi.useFakeTimers()
+    // In workerd, the client polls with the scheduler, which fake timers do not replace.
+    vi.stubGlobal('scheduler', undefined)
     vi.spyOn(Math, 'random').mockReturnValue(0)
     start = performance.now()
   })

@@ -1,7 +1,7 @@
 /** A module-level cache in a real workerd, where work ends with its request. */
 import { fileURLToPath } from 'node:url'
 import { Miniflare } from 'miniflare'
-import { expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { workerConfig, workerWithMembers } from '../../../../test/harness/miniflare.ts'
 
 const entry = fileURLToPath(new URL('cached.worker.ts', import.meta.url))
@@ -51,6 +51,58 @@ test.each(Object.entries(WORKERS))(
     await expect.poll(async () => (await calls()).started).toBeGreaterThan(started)
     controller.abort()
     await stuck
-    expect(await app('read')).toBe('newer')
+    await expect.poll(() => app('read')).toBe('newer')
   },
 )
+
+describe('concurrent requests', () => {
+  let miniflare: Miniflare
+  let origin: string
+  const app = async (path: string, init?: RequestInit) =>
+    (await fetch(`${origin}/${path}`, init)).json()
+
+  beforeAll(async () => {
+    const options = { telemetry: { enabled: false }, workers: WORKERS['an embedded cluster']() }
+    miniflare = new Miniflare(options as ConstructorParameters<typeof Miniflare>[0])
+    origin = (await miniflare.ready).origin
+  })
+  afterAll(() => miniflare.dispose())
+
+  test('do not starve if a refresh takes longer than the lifetime', async () => {
+    const { calls: before } = (await app('latency/150')) as { calls: number }
+    const results = await Promise.all(Array.from({ length: 40 }, () => app('short/40')))
+    expect(new Set(results)).toEqual(new Set([false]))
+    // If only the request that starts a refresh gets its result, each one needs its own.
+    const { calls } = (await app('latency/0')) as { calls: number }
+    expect(calls - before).toBeLessThan(20)
+  })
+
+  test('do not wait for the validator of a canceled request', async () => {
+    const controller = new AbortController()
+    const stuck = app('config', { signal: controller.signal }).catch(() => {})
+    await expect.poll(() => app('lookups')).toBe(1)
+    controller.abort()
+    await stuck
+    await app('config')
+    expect(await app('lookups')).toBe(2)
+  })
+
+  test('do not need timers', async () => {
+    expect(await app('timers')).toBe(2)
+  })
+
+  test('share a copy through the Cache API, also in an outage', async () => {
+    // On a slow machine, a copy can expire or fail to be saved in time.
+    let count: unknown
+    await expect
+      .poll(async () => {
+        const previous = count
+        count = await app('shared')
+        return count === previous
+      })
+      .toBe(true)
+    await app('down')
+    await app('advance/3600000')
+    expect(await app('shared')).toMatch(/^stale \d+$/)
+  })
+})

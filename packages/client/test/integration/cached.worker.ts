@@ -1,7 +1,9 @@
 /** An app that reads a flag from a module-level cache, by binding or from an embedded cluster. */
 import { env } from 'cloudflare:workers'
 import { createQuorate } from '../../../../src/worker/embedded.ts'
+import { RangeResponse } from '../../src/generated/messages.ts'
 import { type Binding, connect } from '../../src/index.ts'
+import { encode } from '../../src/protobuf.ts'
 
 export { QuorateMember } from '../../../../src/worker/embedded.ts'
 
@@ -29,6 +31,62 @@ const slowBinding = {
 }
 const flags = connect(slowBinding, { timeout: 600_000 }).cached('flags/')
 
+/** A binding without a cluster. Its one key counts the calls, and the test sets its behavior. */
+const stub = { calls: 0, latencyMs: 0, isDown: false }
+const stubBinding = {
+  fetch: slowBinding.fetch,
+  scope: async () => 'scope',
+  async call() {
+    const value = new TextEncoder().encode(String(++stub.calls))
+    await scheduler.wait(stub.latencyMs)
+    if (stub.isDown) throw new Error('Network connection lost.')
+    const kvs = [{ key: new TextEncoder().encode('count'), value }]
+    return encode(RangeResponse, { header: { revision: 1n }, kvs })
+  },
+}
+const shortLived = connect(stubBinding).cached('', { maxStale: 20 })
+let arrivals = 0
+let lookups = 0
+/** Its first run never ends. */
+const validate = async (value: unknown) => {
+  await scheduler.wait(++lookups === 1 ? 600_000 : 1)
+  return { value }
+}
+const config = connect(stubBinding).config('', { '~standard': { validate } })
+
+/** Reads with a new client, as a new isolate does. */
+async function readShared(): Promise<string> {
+  const cache = connect(stubBinding).cached('', { shared: 'name', onError() {} })
+  const { entries, stale } = await cache.snapshot()
+  return `${stale ? 'stale ' : ''}${entries.get('count')?.text()}`
+}
+
+/** Reads twice at once with timers that never fire, as in an app's tests. */
+async function readWithFakeTimers(): Promise<number> {
+  const { setTimeout } = globalThis
+  Object.assign(globalThis, { setTimeout: () => 0 })
+  try {
+    const cache = connect(stubBinding).cached('')
+    return (await Promise.all([cache.getAll(), cache.getAll()])).length
+  } finally {
+    Object.assign(globalThis, { setTimeout })
+  }
+}
+
+const STUB_ROUTES: Record<string, (argument: string) => unknown> = {
+  latency: (ms) => Object.assign(stub, { latencyMs: Number(ms) }),
+  down: () => Object.assign(stub, { isDown: true }),
+  /** Reads once `count` requests have arrived. */
+  async short(count) {
+    for (arrivals++; arrivals < Number(count); ) await scheduler.wait(1)
+    return (await shortLived.snapshot({ timeout: 600_000 })).stale
+  },
+  config: async () => (await config.snapshot({ timeout: 600_000 })).stale,
+  lookups: () => lookups,
+  shared: readShared,
+  timers: readWithFakeTimers,
+}
+
 // The test advances the clock of the isolate, so that it does not have to wait for a copy to age.
 let offsetMs = 0
 const realNow = Date.now
@@ -36,7 +94,8 @@ Date.now = () => realNow() + offsetMs
 
 export default {
   async fetch(request: Request): Promise<Response> {
-    const [, route, argument = ''] = new URL(request.url).pathname.split('/')
+    const [, route = '', argument = ''] = new URL(request.url).pathname.split('/')
+    if (route in STUB_ROUTES) return Response.json(await STUB_ROUTES[route]?.(argument))
     if (route === 'put') await connect(binding).put('flags/dark', argument)
     if (route === 'advance') offsetMs += Number(argument)
     if (route === 'hang') shouldHang = true

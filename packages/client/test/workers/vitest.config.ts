@@ -9,5 +9,11 @@ export default defineConfig({
       miniflare: { workers: [await testWorker()] },
     }),
   ],
-  test: { name: 'app' },
+  // The cache takes other paths in a Worker, so its unit tests run here too.
+  test: {
+    name: 'app',
+    include: ['*.test.ts', '../cached.test.ts'],
+    silent: 'passed-only',
+    testTimeout: 120_000,
+  },
 })
