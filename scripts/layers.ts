@@ -17,7 +17,7 @@ export const LAYERS: readonly (readonly string[])[] = [
   ['backup'],
   ['etcd'],
   ['mvcc'],
-  ['lease', 'auth', 'cluster'],
+  ['lease', 'auth', 'cluster', 'schema'],
   ['raft'],
   ['proto', 'bbolt'],
   ['base'],
@@ -155,6 +155,7 @@ const SHARED = [
   'src/cluster/names.ts',
   'src/cluster/regions.ts',
   'src/cluster/replicas.ts',
+  'src/schema/index.ts',
   'src/worker/http/loopback.ts',
 ]
 

@@ -203,6 +203,8 @@ const VARIABLE = [
   'clusterLost',
   'clusterNotCreated',
   'clusterReplacing',
+  'invalidSchema',
+  'invalidValue',
   'jurisdictionChanged',
   'noJurisdictionSupport',
   'majorityAlive',
@@ -249,6 +251,10 @@ export const REASONS: ReadonlySet<string> = new Set([
   ...VARIABLE,
   ...Object.values(GENERAL),
 ])
+
+function quoteKey(key: Uint8Array): string {
+  return JSON.stringify(new TextDecoder().decode(key.subarray(0, 300)))
+}
 
 /** Returns `name` as a reason, or null if this version does not recognize it. */
 export function parseReason(name: string | null | undefined): Reason | null {
@@ -406,6 +412,19 @@ export const Errors = {
       Code.FailedPrecondition,
       `quorate: ${feature} requires a newer cluster format: run "quorate upgrade finalize"`,
       'upgradeNotFinalized',
+    ),
+  /** `path` is the location within the key's value. */
+  invalidValue: (key: Uint8Array, path: readonly string[], problem: string): EtcdError =>
+    new EtcdError(
+      Code.InvalidArgument,
+      `quorate: invalid value for ${quoteKey(key)}${path.length > 0 ? ` at ${path.join('.').slice(0, 200)}` : ''}: ${problem}`,
+      'invalidValue',
+    ),
+  invalidSchema: (prefix: Uint8Array, problem: string): EtcdError =>
+    new EtcdError(
+      Code.InvalidArgument,
+      `quorate: invalid schema for ${quoteKey(prefix)}: ${problem}`,
+      'invalidSchema',
     ),
   notSettled: (problem: string): EtcdError =>
     new EtcdError(Code.Unavailable, `quorate: ${problem}`, 'notSettled'),

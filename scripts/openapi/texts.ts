@@ -54,6 +54,12 @@ export const FIELDS: Readonly<Record<string, string>> = {
   'PutRequest.ignore_lease': 'Keep the current lease and update only the value.',
   quorate_message:
     'A message to store with the revision, up to 1,024 bytes. In a transaction, set it only at the top level. Not part of etcd’s API.',
+  'GetSchemaRequest.prefix': 'The prefix. It is empty or ends with a slash.',
+  'GetSchemaResponse.schema':
+    'The prefix’s JSON Schema, without the fields that the caller may not read. Empty if it has none.',
+  'GetSchemaResponse.mod_revision': 'The revision at which the schema was last written.',
+  'GetSchemaResponse.prefixes': 'The prefixes that start with the requested one and have a schema.',
+  'GetSchemaResponse.more': 'Whether the cluster has too many schemas to list them all.',
   'HistoryRequest.max_revision':
     'The newest revision to return. If 0, the latest revision is used.',
   'HistoryRequest.limit': 'The maximum number of revisions to return. If 0, the limit is 100.',

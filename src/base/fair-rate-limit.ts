@@ -40,11 +40,11 @@ export class FairRateLimit {
     return true
   }
 
-  /** Takes a token even if there is none. */
-  take(principal: string): void {
+  /** Takes tokens even if there are none. */
+  take(principal: string, tokens = 1): void {
     this.#refill()
-    this.#tokens = Math.max(-this.#maxDebt(), this.#tokens - 1)
-    const recent = (this.#recent.get(principal) ?? 0) + 1
+    this.#tokens = Math.max(-this.#maxDebt(), this.#tokens - tokens)
+    const recent = (this.#recent.get(principal) ?? 0) + tokens
     this.#recent.set(principal, recent)
     this.#busiest = Math.max(this.#busiest, recent)
   }

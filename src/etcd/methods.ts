@@ -121,6 +121,7 @@ const METHODS = {
   [Method.HISTORY]: row('keys', 'read', 'ranges', null),
   // A dry run is served locally, with the same permission check.
   [Method.ROLLBACK]: row('keys', 'entry', 'ranges', null),
+  [Method.GET_SCHEMA]: row('keys', 'user', 'quorum', null),
   [Method.HASH_KV]: row('keys', 'root', 'slow', null, 'safeMode'),
   [Method.PUT]: row('write', 'entry', 'quorum', null),
   [Method.DELETE_RANGE]: row('write', 'entry', 'quorum', null),

@@ -10,6 +10,7 @@ export type RpcName =
   | 'Compact'
   | 'History'
   | 'Rollback'
+  | 'GetSchema'
   | 'Watch'
   | 'LeaseGrant'
   | 'LeaseKeepAlive'
@@ -176,6 +177,20 @@ export const RPCS = {
     request: 'RollbackRequest',
     response: 'RollbackResponse',
     member: quorate.member.Method.ROLLBACK,
+    pages: null,
+  },
+  GetSchema: {
+    name: 'GetSchema',
+    id: 87,
+    grpcPath: '/quoratepb.Revisions/GetSchema',
+    paths: [ '/v3/schema' ],
+    requestStream: false,
+    responseStream: false,
+    write: false,
+    blocking: false,
+    request: 'GetSchemaRequest',
+    response: 'GetSchemaResponse',
+    member: quorate.member.Method.GET_SCHEMA,
     pages: null,
   },
   Watch: {

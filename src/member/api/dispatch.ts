@@ -9,7 +9,13 @@ import * as convert from '../../etcd/convert.ts'
 import { decodeRollback } from '../../etcd/history.ts'
 import { hasFlag, type MethodOf, methodSpec, type Route } from '../../etcd/methods.ts'
 import { MAX_APPLY_LAG, MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
-import { checkMessage, isReadOnly, type RecentEntry, resultToError } from '../../mvcc/index.ts'
+import {
+  checkMessage,
+  isReadOnly,
+  type RecentEntry,
+  type RollbackRequest,
+  resultToError,
+} from '../../mvcc/index.ts'
 import type { Clock, Host, Memory, Random, Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
@@ -252,11 +258,11 @@ export class CallDispatcher {
     else if (method === Method.HASH_KV)
       this.#readCalls.hash(revision(convert.decodeHashKV(body)), reply)
     else if (method === Method.HISTORY) this.#readCalls.history(body, call, reply)
+    else if (method === Method.GET_SCHEMA) this.#readCalls.schema(body, call, reply)
     else if (method === Method.ROLLBACK) {
       const request = decodeRollback(body)
-      if (!request.dryRun) reserveRollback(call)
       if (request.dryRun) this.#readCalls.dryRun(request, call, reply)
-      else this.#write(call, method, body, reply)
+      else this.#rollback(call, request, body, reply)
     } else if (method === Method.TXN) {
       const request = convert.decodeTxn(body)
       reserveOperations(call, request)
@@ -290,6 +296,34 @@ export class CallDispatcher {
 
   // ---- writes ----
 
+  /** Queues a rollback. If a schema may apply, a dry run first finds the values to check. */
+  #rollback(call: Call, request: RollbackRequest, body: Uint8Array, reply: Reply): void {
+    const { schemas, access, store } = this.#replica
+    reserveRollback(call)
+    const write = (): void => this.#write(call, Method.ROLLBACK, body, reply)
+    const mayCheck = () => !this.#isRetry(call) && schemas.concerns(request)
+    if (!mayCheck()) {
+      write()
+      return
+    }
+    // The member must have the target revision, and any earlier attempt.
+    this.#readCalls.whenReadable({ timeoutMs: call.timeoutMs ?? 0 }, true, reply, () => {
+      if (!mayCheck()) return write()
+      access.check(call, (principal) => permitsWrite(store, principal, request))
+      this.#readCalls.checkRollback(request, call, reply, (invalid) => {
+        if (invalid !== null && !this.#isRetry(call)) throw invalid
+        write()
+      })
+    })
+  }
+
+  /** Whether an earlier attempt of a write has been applied, or is waiting here. */
+  #isRetry(call: Call): boolean {
+    const { store, writes } = this.#replica
+    const id = requireRequestId(call)
+    return store.recent(id) !== null || writes.get(id) !== undefined
+  }
+
   /** Queues a write. `isConfirmed` means that a ReadIndex round has already completed for it. */
   #write(
     call: Call,
@@ -311,19 +345,25 @@ export class CallDispatcher {
     // A retry of an applied request does not count against the quota.
     if (recent === null && replica.quota.rejectIfFull(request, reply)) return
     const denial = checkPermission(replica, call, id, principal, request)
-    const rejection = denial ?? checkFormat(replica, request, recent)
+    const isDuplicate = recent !== null || replica.writes.get(id) !== undefined
+    const owner = accountOf(call)
+    const rejection =
+      denial ??
+      checkFormat(replica, request, recent) ??
+      (isDuplicate || isStateRequest(request)
+        ? null
+        : replica.schemas.checkWrite(request, owner.principal))
     const confirm = (onError: Reply): void =>
       this.#readCalls.whenReadable({ timeoutMs: call.timeoutMs ?? 0 }, true, onError, () =>
         this.#write(call, method, body, reply, true),
       )
     if (rejection !== null) {
       if (isConfirmed) throw rejection
-      // An entry that this member has not applied yet may grant the permission or raise the format.
+      // An entry that this member has not applied yet may grant the permission, raise the format,
+      // change the schema, or be an earlier attempt.
       confirm(reply)
       return
     }
-    const isDuplicate = recent !== null || replica.writes.get(id) !== undefined
-    const owner = accountOf(call)
     if (!replica.writeRate.tryAdmit(request, owner.principal, isDuplicate)) {
       // An earlier attempt may be in an entry that this member has not applied yet.
       if (call.retry && !isConfirmed && !isDuplicate)

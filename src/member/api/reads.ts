@@ -1,9 +1,10 @@
 /** Serves key reads, including paged ranges, at the requested consistency level. */
+import { ANONYMOUS_PRINCIPAL } from '../../auth/index.ts'
 import { FairRateLimit } from '../../base/fair-rate-limit.ts'
 import { Code, Errors, type EtcdError } from '../../errors.ts'
 import { type CachedCopy, decodeCachedCopy, withCacheStatus } from '../../etcd/cache.ts'
 import { accountOf } from '../../etcd/call-owner.ts'
-import { encode } from '../../etcd/codec.ts'
+import { decode, encode } from '../../etcd/codec.ts'
 import * as convert from '../../etcd/convert.ts'
 import { decodeHistory, encodeHistoryResponse } from '../../etcd/history.ts'
 import {
@@ -23,6 +24,7 @@ import {
   type RequestOp,
   type RollbackRequest,
   type TxnRequest,
+  type WriteResponse,
 } from '../../mvcc/index.ts'
 import type { Clock } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
@@ -30,10 +32,12 @@ import { fromU64, toNumber, toU64 } from '../../proto/int64.ts'
 import { decodeMessage } from '../../proto/wire.ts'
 import { type Revision, revision } from '../../types.ts'
 import { permitsTxn, permitsWrite } from '../access/permissions.ts'
+import type { Schemas } from '../access/schemas.ts'
 import type { Replica } from '../replica/replica.ts'
 import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/reply.ts'
 import type { IncomingCall } from './call-meter.ts'
 import type { HandlerContext } from './context.ts'
+import { getSchema } from './schema.ts'
 import { encodeResponse } from './write-responses.ts'
 
 type Call = IncomingCall
@@ -151,15 +155,51 @@ export class ReadCalls {
     })
   }
 
+  schema(body: Uint8Array, call: Call, reply: Reply): void {
+    const { prefix } = decode('GetSchemaRequest', body)
+    this.whenReadable(call, true, reply, () => {
+      const principal = this.#replica.access.identify(call) ?? ANONYMOUS_PRINCIPAL
+      const response = getSchema(this.#replica, principal, prefix)
+      reply({ body: encode('GetSchemaResponse', { header: this.#context.header(), ...response }) })
+    })
+  }
+
+  /**
+   * Checks the values that a rollback would restore, and passes `done` the first error or null.
+   */
+  checkRollback(
+    request: RollbackRequest,
+    call: Call,
+    reply: Reply,
+    done: (error: EtcdError | null) => void,
+  ): void {
+    const { jobs, store, schemas } = this.#replica
+    jobs.start({
+      createJob: () => store.dryRun({ ...request, ifUnchangedSince: 0 }),
+      done: ({ response }) =>
+        replyOnError(reply, () => done(checkRestored(schemas, response, call))),
+      fail: (error) => reply(errorResponse(error)),
+      long: true,
+      deadline: this.#context.deadline(call),
+      working: reply.working,
+      queued: reply.queued,
+      owner: accountOf(call),
+    })
+  }
+
   /** Serves the dry run of a rollback. It needs the same permissions as the rollback itself. */
   dryRun(request: RollbackRequest, call: Call, reply: Reply): void {
     this.whenReadable(call, true, reply, () => {
-      const { access, flags, store } = this.#replica
+      const { access, flags, store, schemas } = this.#replica
       access.check(call, (principal) => permitsWrite(store, principal, request))
       if (!flags.supports(request)) throw Errors.upgradeNotFinalized('a rollback')
       this.#respond(call, reply, {
         createJob: () => store.dryRun(request),
-        encode: (result) => encodeResponse(this.#context.header(result.revision), result.response),
+        encode: ({ revision, response }) => {
+          const invalid = checkRestored(schemas, response, call)
+          if (invalid !== null) throw invalid
+          return encodeResponse(this.#context.header(revision), response)
+        },
         long: true,
       })
     })
@@ -292,7 +332,8 @@ export class ReadCalls {
       long: read.long,
       done: (result) => {
         const authError = checkAuthRevision()
-        reply(authError === null ? { body: read.encode(result) } : errorResponse(authError))
+        if (authError !== null) reply(errorResponse(authError))
+        else replyOnError(reply, () => reply({ body: read.encode(result) }))
       },
       fail: (error) => reply(errorResponse(error)),
       deadline: this.#context.deadline(call),
@@ -314,6 +355,14 @@ export class ReadCalls {
       working: reply.working,
     })
   }
+}
+
+function checkRestored(schemas: Schemas, dryRun: WriteResponse, call: Call): EtcdError | null {
+  const events = dryRun.kind === 'rollback' ? dryRun.events : []
+  return schemas.checkPuts(
+    events.flatMap(({ kv, deleted }) => (deleted ? [] : [kv])),
+    accountOf(call).principal,
+  )
 }
 
 /** Reports whether every operation is a serializable range, which is etcd's rule. */

@@ -36,6 +36,7 @@ export interface CatchUpHost {
   readonly writes: { onSnapshot(store: Store): void }
   readonly membership: Membership
   readonly flags: Flags
+  readonly schemas: { invalidate(): void }
   readonly clusters: Clusters
   readonly safeMode: { readonly isActive: boolean }
   /** Notified when a peer has received a snapshot from this member. */
@@ -82,6 +83,7 @@ export class CatchUp {
         this.counts.receives.onEnd(m.from, true)
         host.flags.restore(flags)
         host.clusters.restore(clusters)
+        host.schemas.invalidate()
         this.#onRestored(m, members)
       },
     })

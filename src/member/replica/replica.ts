@@ -22,6 +22,7 @@ import {
   type Term,
 } from '../../types.ts'
 import type { Access } from '../access/access.ts'
+import { Schemas } from '../access/schemas.ts'
 import { Applier } from '../apply/applier.ts'
 import { ApplyMeter } from '../apply/apply-meter.ts'
 import { Clusters } from '../apply/cluster-list.ts'
@@ -102,6 +103,7 @@ export class Replica {
   readonly watches: Watches
   readonly access: Access
   readonly flags: Flags
+  readonly schemas: Schemas
   readonly clusters: Clusters
   readonly clusterDeletion: ClusterDeletion
   readonly quota: Quota
@@ -178,6 +180,7 @@ export class Replica {
     this.peers = openPeers(this, ports)
     this.peers.update(this.membership.members)
     this.flags = new Flags(ports, this.#options.maxFormat)
+    this.schemas = new Schemas(this.store, this.flags, ports.clock)
     this.format = new ClusterFormat(this, ports)
     this.clusters = new Clusters(ports)
     this.clusterDeletion = new ClusterDeletion(this, ports)

@@ -151,6 +151,16 @@ export interface Messages {
     readonly fragment: boolean
     readonly events: readonly Messages['Event'][]
   }
+  GetSchemaRequest: {
+    readonly prefix: Uint8Array
+  }
+  GetSchemaResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly schema: Uint8Array
+    readonly modRevision: bigint
+    readonly prefixes: readonly Uint8Array[]
+    readonly more: boolean
+  }
   HistoryRequest: {
     readonly key: Uint8Array
     readonly rangeEnd: Uint8Array
@@ -731,6 +741,16 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'cancel_reason', number: 6, type: 'string' },
     { name: 'fragment', number: 7, type: 'bool' },
     { name: 'events', number: 11, type: 'Event', repeated: true },
+  ],
+  GetSchemaRequest: [
+    { name: 'prefix', number: 1, type: 'bytes' },
+  ],
+  GetSchemaResponse: [
+    { name: 'header', number: 1, type: 'ResponseHeader' },
+    { name: 'schema', number: 2, type: 'bytes' },
+    { name: 'mod_revision', number: 3, type: 'int64' },
+    { name: 'prefixes', number: 4, type: 'bytes', repeated: true },
+    { name: 'more', number: 5, type: 'bool' },
   ],
   HistoryRequest: [
     { name: 'key', number: 1, type: 'bytes' },

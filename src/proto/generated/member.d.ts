@@ -228,7 +228,10 @@ export namespace quorate {
             HISTORY = 270,
 
             /** ROLLBACK value */
-            ROLLBACK = 271
+            ROLLBACK = 271,
+
+            /** GET_SCHEMA value */
+            GET_SCHEMA = 280
         }
 
         /**

@@ -104,6 +104,7 @@ export const quorate = $root.quorate = (() => {
          * @property {number} CONFIRM_REMOVAL=256 CONFIRM_REMOVAL value
          * @property {number} HISTORY=270 HISTORY value
          * @property {number} ROLLBACK=271 ROLLBACK value
+         * @property {number} GET_SCHEMA=280 GET_SCHEMA value
          */
         member.Method = (function() {
             const valuesById = $Object.create(null), values = $Object.create(valuesById);
@@ -180,6 +181,7 @@ export const quorate = $root.quorate = (() => {
             values[valuesById[256] = "CONFIRM_REMOVAL"] = 256;
             values[valuesById[270] = "HISTORY"] = 270;
             values[valuesById[271] = "ROLLBACK"] = 271;
+            values[valuesById[280] = "GET_SCHEMA"] = 280;
             return values;
         })();
 

@@ -151,6 +151,12 @@ class PrefixChecker {
       case Method.HISTORY:
         this.checkRange(decodeHistory(body))
         return []
+      case Method.GET_SCHEMA:
+        this.checkRange({
+          key: decode('GetSchemaRequest', body ?? ONE_KEY).prefix,
+          rangeEnd: ONE_KEY,
+        })
+        return []
       // A rollback never attaches a key to a lease.
       case Method.ROLLBACK:
         this.checkRange(decodeRollback(body))

@@ -356,6 +356,28 @@ export const WatchResponse: Message<WatchResponse> = {
   events: [11, () => Event, 'list'],
 }
 
+export interface GetSchemaRequest {
+  readonly prefix: Uint8Array
+}
+export const GetSchemaRequest: Message<GetSchemaRequest> = {
+  prefix: [1, 'bytes'],
+}
+
+export interface GetSchemaResponse {
+  readonly header?: ResponseHeader
+  readonly schema: Uint8Array
+  readonly mod_revision: bigint
+  readonly prefixes: readonly Uint8Array[]
+  readonly more: boolean
+}
+export const GetSchemaResponse: Message<GetSchemaResponse> = {
+  header: [1, () => ResponseHeader],
+  schema: [2, 'bytes'],
+  mod_revision: [3, 'int64'],
+  prefixes: [4, 'bytes', 'list'],
+  more: [5, 'bool'],
+}
+
 export interface HistoryRequest {
   readonly key: Uint8Array
   readonly range_end: Uint8Array

@@ -49,6 +49,12 @@ export const Rollback: Rpc<etcd.RollbackRequest, etcd.RollbackResponse> = {
   response: etcd.RollbackResponse,
   writes: true,
 }
+export const GetSchema: Rpc<etcd.GetSchemaRequest, etcd.GetSchemaResponse> = {
+  method: 87,
+  path: 'schema',
+  request: etcd.GetSchemaRequest,
+  response: etcd.GetSchemaResponse,
+}
 export const Watch: Rpc<etcd.WatchRequest, etcd.WatchResponse> = {
   method: 10,
   path: 'watch',

@@ -7,6 +7,7 @@ export type RpcName =
   | 'Compact'
   | 'History'
   | 'Rollback'
+  | 'GetSchema'
   | 'Watch'
   | 'LeaseGrant'
   | 'LeaseKeepAlive'
@@ -139,6 +140,16 @@ export const RPCS = {
     requestStream: false,
     responseStream: false,
     write: true,
+    blocking: false,
+  },
+  GetSchema: {
+    name: 'GetSchema',
+    id: 87,
+    grpcPath: '/quoratepb.Revisions/GetSchema',
+    paths: [ '/v3/schema' ],
+    requestStream: false,
+    responseStream: false,
+    write: false,
     blocking: false,
   },
   Watch: {

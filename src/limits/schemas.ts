@@ -1,0 +1,39 @@
+/** Limits on the schemas of prefixes, and on the work of checking writes against them. */
+import { KiB } from './units.ts'
+
+/**
+ * The size of a schema's JSON. Its references may expand it to four times this size. If exceeded:
+ * `invalidSchema`. Test: `test/schema/schema.test.ts`
+ */
+export const MAX_SCHEMA_BYTES = 128 * KiB
+
+/**
+ * The length of a prefix that has a schema. If exceeded: `invalidSchema`.
+ * Test: `test/member/api/schemas.test.ts`
+ */
+export const MAX_SCHEMA_PREFIX_BYTES = 256
+
+/**
+ * How deeply a schema, or a value under a schema, may be nested. If exceeded: `invalidSchema` or
+ * `invalidValue`. Test: `test/schema/schema.test.ts`
+ */
+export const MAX_SCHEMA_DEPTH = 64
+
+/**
+ * The work that checking one write may take. A value costs about one step for each of its items, and
+ * for each alternative that the item is checked against. If exceeded: `invalidValue`.
+ * Test: `test/schema/schema.test.ts`
+ */
+export const MAX_SCHEMA_STEPS = 100_000
+
+/**
+ * The steps per second that a member spends on checking writes. If exceeded: `tooManyRequests` for
+ * the busiest users' writes under a schema. Test: `test/member/api/schemas.test.ts`
+ */
+export const SCHEMA_STEPS_PER_SECOND = 300_000
+
+/**
+ * How many prefixes with a schema a member lists and keeps in memory. If exceeded: all schemas are
+ * still enforced, but every put reads one more row.
+ */
+export const MAX_LISTED_SCHEMAS = 1000

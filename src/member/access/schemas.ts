@@ -1,0 +1,207 @@
+/**
+ * Checks writes against the schemas of their prefixes, before they are proposed. Apply never does,
+ * so members with different validators cannot diverge. See docs/internals/schemas.md.
+ */
+import { compareBytes, concat, EMPTY, textOf } from '../../base/bytes.ts'
+import { FairRateLimit } from '../../base/fair-rate-limit.ts'
+import { Errors, type EtcdError } from '../../errors.ts'
+import {
+  MAX_LISTED_SCHEMAS,
+  MAX_SCHEMA_PREFIX_BYTES,
+  MAX_SCHEMA_STEPS,
+  SCHEMA_STEPS_PER_SECOND,
+  SLICE_BYTES,
+} from '../../limits.ts'
+import {
+  type KeyValue,
+  type PutRequest,
+  type RangePage,
+  type RangeRequest,
+  type RequestOp,
+  rangeRequest,
+  type Store,
+  type WriteRequest,
+} from '../../mvcc/index.ts'
+import type { Clock } from '../../ports.ts'
+import {
+  type Budget,
+  PrefixSchema,
+  SCHEMA_KEY_PREFIX,
+  SchemaError,
+  TOO_LARGE,
+} from '../../schema/index.ts'
+import { NO_LEASE } from '../../types.ts'
+import { CONFIG_FORMAT } from '../../version.ts'
+
+/** How many parsed schemas a member keeps. Each takes up to about 1 MiB. */
+const MAX_PARSED = 8
+const SLASH = 0x2f
+const SCHEMA_KEYS = new TextEncoder().encode(SCHEMA_KEY_PREFIX)
+
+/** The parts of a put that a schema concerns. */
+type Put = Pick<PutRequest, 'key' | 'value' | 'lease'> & Partial<Pick<PutRequest, 'ignoreValue'>>
+
+/** The prefixes that have a schema. `isComplete` is false if there are too many to list. */
+interface Listing {
+  readonly prefixes: readonly Uint8Array[]
+  /** Most puts are ruled out by their prefix's length, without any allocation. */
+  readonly byLength: ReadonlyMap<number, readonly Uint8Array[]>
+  readonly isComplete: boolean
+}
+
+export class Schemas {
+  readonly #store: Store
+  readonly #flags: { readonly format: number }
+  /** Read at the first write, and again after a write that may have changed a schema. */
+  #listing: Listing | null = null
+  /** Recently used schemas by prefix. It is cleared together with the listing. */
+  readonly #parsed = new Map<string, PrefixSchema | null>()
+  readonly #rateLimit: FairRateLimit
+
+  constructor(store: Store, flags: { readonly format: number }, clock: Clock) {
+    this.#rateLimit = new FairRateLimit(clock, SCHEMA_STEPS_PER_SECOND)
+    this.#store = store
+    this.#flags = flags
+  }
+
+  get listing(): Listing {
+    if (this.#listing !== null) return this.#listing
+    const range = { key: SCHEMA_KEYS, rangeEnd: prefixEnd(SCHEMA_KEYS) }
+    const page = this.#read({ ...range, keysOnly: true, limit: MAX_LISTED_SCHEMAS })
+    const prefixes = (page?.kvs ?? []).map(({ key }) => key.slice(SCHEMA_KEYS.length))
+    const byLength = Map.groupBy(prefixes, ({ length }) => length)
+    this.#listing = { prefixes, byLength, isComplete: page !== null && !page.more }
+    return this.#listing
+  }
+
+  onApplied(request: WriteRequest): void {
+    if (this.#listing === null) return
+    const changesSchema = (op: WriteRequest | RequestOp): boolean => {
+      if (op.kind === 'txn') return op.success.some(changesSchema) || op.failure.some(changesSchema)
+      if (op.kind === 'put') return startsWith(op.key, SCHEMA_KEYS)
+      return (op.kind === 'deleteRange' || op.kind === 'rollback') && overlaps(op, SCHEMA_KEYS)
+    }
+    if (changesSchema(request)) this.invalidate()
+  }
+
+  /** Called when the schemas may have changed, as after a snapshot. */
+  invalidate(): void {
+    this.#listing = null
+    this.#parsed.clear()
+  }
+
+  /** Returns the key that holds a prefix's schema, or null if it has none. */
+  stored(prefix: Uint8Array): KeyValue | null {
+    return this.#read({ key: concat([SCHEMA_KEYS, prefix]) })?.kvs[0] ?? null
+  }
+
+  /** Reports whether a range may have a schema, or a key under one. */
+  concerns(range: Pick<RangeRequest, 'key' | 'rangeEnd'>): boolean {
+    const { prefixes, isComplete } = this.listing
+    return !isComplete || [SCHEMA_KEYS, ...prefixes].some((prefix) => overlaps(range, prefix))
+  }
+
+  /** Checks the puts of a write, in both branches of a transaction. `principal` pays for it. */
+  checkWrite(request: WriteRequest, principal: string): EtcdError | null {
+    if (request.kind === 'txn') return this.checkPuts(putsOf(request), principal)
+    if (request.kind !== 'put' || !this.#mayCheck(request)) return null
+    return this.checkPuts([request], principal)
+  }
+
+  /** Returns the error for the first invalid put, or null. Each is checked by itself. */
+  checkPuts(all: readonly Put[], principal: string): EtcdError | null {
+    const puts = all.filter((put) => this.#mayCheck(put))
+    if (puts.length === 0) return null
+    if (!this.#rateLimit.tryTake(principal)) return Errors.tooManyRequests()
+    const budget = { steps: MAX_SCHEMA_STEPS }
+    let error: EtcdError | null = null
+    for (const put of puts) {
+      if (budget.steps < 0) error ??= Errors.invalidValue(put.key, [], TOO_LARGE)
+      error ??= startsWith(put.key, SCHEMA_KEYS)
+        ? this.#checkSchema(put, budget)
+        : this.#checkField(put, budget)
+    }
+    this.#rateLimit.take(principal, MAX_SCHEMA_STEPS - Math.max(0, budget.steps))
+    return error
+  }
+
+  #mayCheck({ key }: Put): boolean {
+    if (startsWith(key, SCHEMA_KEYS)) return true
+    const length = key.lastIndexOf(SLASH) + 1
+    const { byLength, isComplete } = this.listing
+    if (!isComplete) return length <= MAX_SCHEMA_PREFIX_BYTES
+    return byLength.get(length)?.some((prefix) => startsWith(key, prefix)) ?? false
+  }
+
+  #checkField({ key, value, ignoreValue }: Put, budget: Budget): EtcdError | null {
+    const prefix = key.subarray(0, key.lastIndexOf(SLASH) + 1)
+    if (ignoreValue || prefix.length === key.length) return null
+    const id = prefix.join()
+    const parsed = this.#parsed
+    if (!parsed.has(id)) {
+      if (parsed.size >= MAX_PARSED) parsed.clear()
+      const stored = this.stored(prefix)
+      const schema = stored && parseSchema(stored.value, budget)
+      // A restore can bring a malformed schema, which then enforces nothing.
+      parsed.set(id, schema instanceof PrefixSchema ? schema : null)
+    }
+    const issue = parsed.get(id)?.check(textOf(key.subarray(prefix.length)), value, budget)
+    return issue ? Errors.invalidValue(key, issue.path, issue.message) : null
+  }
+
+  #checkSchema({ key, value, lease, ignoreValue }: Put, budget: Budget): EtcdError | null {
+    // Older members would not enforce it.
+    if (this.#flags.format < CONFIG_FORMAT) return Errors.upgradeNotFinalized('a schema')
+    const prefix = key.subarray(SCHEMA_KEYS.length)
+    const fail = (problem: string): EtcdError => Errors.invalidSchema(prefix, problem)
+    if (key.at(-1) !== SLASH) return fail('its prefix must be empty or end with "/"')
+    if (prefix.length > MAX_SCHEMA_PREFIX_BYTES)
+      return fail(`its prefix is longer than ${MAX_SCHEMA_PREFIX_BYTES} bytes`)
+    if (lease !== NO_LEASE) return fail('it cannot have a lease')
+    const schema = ignoreValue ? null : parseSchema(value, budget)
+    return schema instanceof SchemaError ? fail(schema.message) : null
+  }
+
+  /** Returns null if the read does not finish in one slice. */
+  #read(options: Partial<RangeRequest>): RangePage | null {
+    return this.#store.read(rangeRequest(options)).step(10 * MAX_LISTED_SCHEMAS, SLICE_BYTES)
+  }
+}
+
+function parseSchema(json: Uint8Array, budget: Budget): PrefixSchema | SchemaError {
+  try {
+    const schema = new PrefixSchema(json)
+    budget.steps -= schema.steps
+    return schema
+  } catch (error) {
+    if (!(error instanceof SchemaError)) throw error
+    budget.steps -= MAX_SCHEMA_STEPS / 10
+    return error
+  }
+}
+
+function putsOf(op: RequestOp): PutRequest[] {
+  if (op.kind === 'txn') return [...op.success, ...op.failure].flatMap(putsOf)
+  return op.kind === 'put' ? [op] : []
+}
+
+export function startsWith(key: Uint8Array, prefix: Uint8Array): boolean {
+  if (key.length < prefix.length) return false
+  for (let i = 0; i < prefix.length; i++) if (key[i] !== prefix[i]) return false
+  return true
+}
+
+/** Returns the end of the range of a prefix that is empty or ends with a slash. */
+export function prefixEnd(prefix: Uint8Array): Uint8Array {
+  return concat([prefix.subarray(0, -1), Uint8Array.of(prefix.length === 0 ? 0 : SLASH + 1)])
+}
+
+/** Reports whether a key or a range, as in etcd's requests, includes a key that has `prefix`. */
+export function overlaps(
+  { key, rangeEnd = EMPTY }: Pick<RangeRequest, 'key' | 'rangeEnd'>,
+  prefix: Uint8Array,
+): boolean {
+  if (startsWith(key, prefix)) return true
+  const isOpenEnded = rangeEnd.length === 1 && rangeEnd[0] === 0
+  return compareBytes(key, prefix) < 0 && (isOpenEnded || compareBytes(rangeEnd, prefix) > 0)
+}

@@ -1,0 +1,246 @@
+import { describe, expect, test } from 'vitest'
+import { z } from 'zod'
+import { MAX_SCHEMA_BYTES, MAX_SCHEMA_DEPTH, MAX_SCHEMA_STEPS } from '../../src/limits.ts'
+import { PrefixSchema, SchemaError } from '../../src/schema/index.ts'
+import { cpuTimeMs } from '../harness/cpu.ts'
+import { bytes } from '../harness/encoding.ts'
+import fc from '../harness/fast-check.ts'
+
+const json = (value: unknown) => bytes(JSON.stringify(value))
+const fromZod = (schema: z.ZodType, thorough = false) =>
+  new PrefixSchema(json(z.toJSONSchema(schema, { io: 'input' })), { thorough })
+const withField = (a: unknown, rest = {}, thorough = false) =>
+  new PrefixSchema(json({ properties: { a }, ...rest }), { thorough })
+const nested = (depth: number, wrap: (inner: unknown) => unknown, leaf: unknown): unknown =>
+  depth === 0 ? leaf : wrap(nested(depth - 1, wrap, leaf))
+
+function problem(schema: PrefixSchema, name: string, text: string | Uint8Array): string | null {
+  const issue = schema.check(name, bytes(text))
+  return issue && [...issue.path, issue.message].join(': ')
+}
+
+const Shop = z.object({
+  sale: z.boolean().default(false),
+  discount: z.int().min(0).max(100).default(10),
+  banner: z.string().max(20).optional(),
+  theme: z.enum(['light', 'dark']),
+  ratio: z.number().gt(0).nullable(),
+  hosts: z.array(z.string().min(1)).max(2),
+  upstream: z.strictObject({ url: z.string(), retries: z.int().optional() }),
+  sink: z.discriminatedUnion('kind', [
+    z.object({ kind: z.literal('none') }),
+    z.object({ kind: z.literal('http'), port: z.int().min(1) }),
+  ]),
+})
+
+test.each([
+  ['discount', '30', null],
+  ['discount', '25%', 'expected an integer from 0 to 100, received 25%, which is not JSON'],
+  ['discount', '150', 'expected an integer from 0 to 100, received 150'],
+  ['discount', '"30"', 'expected an integer from 0 to 100, received "30"'],
+  ['discount', '1e999', /which has a number that is too large$/],
+  ['sale', 'on', 'expected true or false, received on, which is not JSON'],
+  ['sale', '', 'expected true or false, received an empty value, which is not JSON'],
+  ['banner', 'Summer', /^expected a string of at most 20 characters, .*needs double quotes$/],
+  ['theme', '"blue"', 'expected one of "light", "dark", received "blue"'],
+  ['ratio', '0', 'expected a number above 0 or null, received 0'],
+  ['hosts', '["a",""]', '1: expected a string of at least 1 characters, received ""'],
+  ['hosts', '["a","b","c"]', 'expected a list of at most 2 items, received ["a","b","c"]'],
+  ['upstream', '{}', 'expected the property "url", received {}'],
+  ['upstream', '{"url":"","retrys":1}', /^retrys: .*no such field. Did you mean "retries"\?$/],
+  ['upstream', '{"url":"","__proto__":{}}', /which has a property named __proto__$/],
+  ['sink', '{"kind":"http","port":0}', 'port: expected an integer of at least 1, received 0'],
+  ['dicsount', '1', 'the schema has no such field. Did you mean "discount"?'],
+  ['Sale', 'true', 'the schema has no such field. Did you mean "sale"?'],
+  ['constructor', '1', /^the schema has no such field. It has "sale", "discount"/],
+])('%s = %s', (name, text, expected) => {
+  const found = problem(fromZod(Shop), name, text)
+  if (expected instanceof RegExp) expect(found).toMatch(expected)
+  else expect(found).toBe(expected)
+})
+
+test('a record checks every name and value', () => {
+  const schema = fromZod(z.record(z.string().max(5), z.object({ seats: z.int() })))
+  expect(problem(schema, 'acme', '{"seats":3}')).toBeNull()
+  expect(problem(schema, 'acme', '{"seats":"3"}')).toBe('seats: expected an integer, received "3"')
+  expect(problem(schema, 'initech', '{"seats":3}')).toMatch(/^the name is invalid: expected a str/)
+  for (const name of ['__proto__', 'a\ufffd'])
+    expect(problem(schema, name, '{"seats":3}')).toBe('this name is not allowed')
+})
+
+test('a field may fit any alternative of a union', () => {
+  const schema = fromZod(z.union([z.object({ a: z.int() }), z.object({ a: z.null(), b: z.int() })]))
+  expect([...schema.fields.keys()]).toEqual(['a', 'b'])
+  expect(['1', 'null', '""'].map((text) => problem(schema, 'a', text) === null)).toEqual([
+    true,
+    true,
+    false,
+  ])
+})
+
+test('references are followed, and keep the annotations next to them', () => {
+  const $defs = { 'a/b': { type: 'integer', description: 'shared' } }
+  const schema = withField({ $ref: '#/$defs/a~1b', default: 3 }, { $defs })
+  expect(schema.fields.get('a')).toEqual({ type: 'integer', description: 'shared', default: 3 })
+  const narrowed = withField({ $ref: '#/$defs/a~1b', minimum: 1 }, { $defs })
+  expect(['1', '0', '1.5'].map((text) => problem(narrowed, 'a', text) === null)).toEqual([
+    true,
+    false,
+    false,
+  ])
+})
+
+test('only a thorough check runs patterns', () => {
+  const schema = z.object({ a: z.string().regex(/^x+$/) })
+  expect(problem(fromZod(schema), 'a', '"y"')).toBeNull()
+  expect(problem(fromZod(schema, true), 'a', '"y"')).toMatch(/a string that matches \/\^x\+\$\//)
+})
+
+test.each([
+  ['not', { not: { type: 'string', pattern: '^x' } }, 'y'],
+  ['if', { if: { pattern: '^x' }, ...Object.fromEntries([['then', false]]) }, 'y'],
+  ['oneOf', { oneOf: [{ pattern: '^x' }, { pattern: '^y' }] }, 'y'],
+  [
+    'patternProperties',
+    { patternProperties: { '^y': true }, additionalProperties: false },
+    { y: 1 },
+  ],
+  ['a recursive not', { not: { items: { $ref: '#/properties/a' } } }, [[]]],
+  ['a pattern that needs no Unicode flag', { pattern: '\\-\\_' }, '-_'],
+])('a keyword that is left out under %s rejects no valid value', (_, schema, value) => {
+  for (const thorough of [false, true])
+    expect(withField(schema, {}, thorough).check('a', json(value))).toBeNull()
+})
+
+test('a field is accepted exactly if Zod accepts it', () => {
+  const schema = fromZod(Shop)
+  const likely = fc.constantFrom<unknown>('light', 50, { url: '' }, { kind: 'none' }, ['a'], true)
+  const fields = fc.constantFrom(...Object.entries(Shop.shape))
+  fc.assert(
+    fc.property(fields, fc.oneof(likely, fc.jsonValue()), ([name, field], generated) => {
+      const text = JSON.stringify(generated)
+      fc.pre(!text.includes('__proto__'))
+      expect(problem(schema, name, text) === null).toBe(field.safeParse(JSON.parse(text)).success)
+    }),
+    { numRuns: 3000 },
+  )
+})
+
+describe('hostile input', () => {
+  const doubling = Object.fromEntries(
+    Array.from({ length: 40 }, (_, i) => [
+      i,
+      { allOf: Array(2).fill({ $ref: `#/$defs/${i + 1}` }) },
+    ]),
+  )
+
+  test.each<[string, unknown, RegExp]>([
+    ['a list', [], /must be an object/],
+    ['a string schema', { type: 'string' }, /must describe an object/],
+    ['an ordinary JSON file', { discount: 30 }, /must describe an object/],
+    ['an unknown type', { properties: { a: { type: 'int' } } }, /"type" has an invalid value/],
+    ['a malformed union', { properties: { a: { anyOf: {} } } }, /must be an array/],
+    ['a remote reference', { properties: { a: { $ref: 'https://a/b' } } }, /same schema/],
+    ['a missing reference', { properties: { a: { $ref: '#/constructor' } } }, /does not exist/],
+    [
+      'references that double',
+      { $ref: '#/$defs/10', $defs: { ...doubling, 40: {} } },
+      /too large|deep/,
+    ],
+    ['deep nesting', nested(MAX_SCHEMA_DEPTH + 1, (not) => ({ not }), {}), /nested more than/],
+    ['too many bytes', { description: 'x'.repeat(MAX_SCHEMA_BYTES) }, /the limit is/],
+  ])('rejects %s as a schema', (_, schema, message) => {
+    expect(() => new PrefixSchema(json(schema))).toThrow(message)
+  })
+
+  test('any JSON is either rejected as a schema, or checks any value without throwing', () => {
+    const keyword = fc.constantFrom(
+      ...'type enum const required properties items prefixItems additionalItems'.split(' '),
+      ...'additionalProperties propertyNames anyOf allOf oneOf not if then else $ref'.split(' '),
+      ...'minimum multipleOf maxLength pattern uniqueItems a'.split(' '),
+    )
+    const leaf = fc.constantFrom<unknown>(
+      true,
+      false,
+      0,
+      -1,
+      'object',
+      'a',
+      '#',
+      '#/properties/a',
+      null,
+    )
+    const { node } = fc.letrec((tie) => ({
+      node: fc.oneof(
+        leaf,
+        fc.array(tie('node'), { maxLength: 2 }),
+        fc.dictionary(keyword, tie('node'), { maxKeys: 2 }),
+      ),
+    }))
+    fc.assert(
+      fc.property(node, fc.jsonValue(), (a, value) => {
+        try {
+          withField(a, {}, true).check('a', json(value))
+        } catch (error) {
+          if (!(error instanceof SchemaError)) throw error
+        }
+      }),
+      { numRuns: 5000 },
+    )
+  })
+
+  test('a value may be nested as deeply as readers allow', () => {
+    const check = (depth: number) => withField(true).check('a', json(nested(depth, (v) => [v], 0)))
+    expect(check(MAX_SCHEMA_DEPTH)).toBeNull()
+    expect(check(MAX_SCHEMA_DEPTH + 1)?.message).toMatch(/nested more than 64 deep/)
+  })
+
+  test('a list of 20,000 strings is checked, but one write has a limited budget', () => {
+    const schema = fromZod(z.object({ a: z.array(z.string()) }))
+    const value = json(Array.from({ length: 20_000 }, (_, i) => `user${i}`))
+    const budget = { steps: MAX_SCHEMA_STEPS }
+    expect(schema.check('a', value, budget)).toBeNull()
+    expect(schema.check('a', value, budget)?.message).toMatch(/too large to check/)
+  })
+
+  const many = <T>(length: number, item: (i: number) => T) =>
+    Array.from({ length }, (_, i) => item(i))
+  test.each<[string, unknown, (size: number) => unknown]>([
+    [
+      'failing alternatives',
+      { items: { anyOf: [...many(40, () => ({ type: 'null' })), true] } },
+      (n) => many(n, () => 0),
+    ],
+    [
+      'a large enum',
+      { items: { anyOf: [{ enum: many(9000, (i) => i) }, true] } },
+      (n) => many(n, () => -1),
+    ],
+    [
+      'many properties',
+      { items: { properties: Object.fromEntries(many(4000, (i) => [i, true])) } },
+      (n) => many(n, () => ({})),
+    ],
+    [
+      'many unknown names',
+      { additionalProperties: false },
+      (n) => Object.fromEntries(many(n, (i) => [i, 0])),
+    ],
+    [
+      'many required names',
+      { items: { anyOf: [{ required: many(9000, () => '') }, true] } },
+      (n) => many(n, () => ({})),
+    ],
+    ['many lengths', { allOf: many(2000, () => ({ minLength: 1 })) }, (n) => 'x'.repeat(n)],
+    ['a catastrophic pattern', { pattern: '^(a+)+$' }, (n) => `${'a'.repeat(n)}!`],
+    ['unique items', { uniqueItems: true }, (n) => many(n, (i) => [i])],
+  ])('no value takes long to check against %s', (_, field, create) => {
+    const schema = withField(field)
+    for (let size = 10; size < 200_000; size *= 2) {
+      const value = json(create(size))
+      const start = cpuTimeMs()
+      schema.check('a', value)
+      expect(cpuTimeMs() - start).toBeLessThan(1000)
+    }
+  })
+})
