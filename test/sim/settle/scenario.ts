@@ -16,6 +16,7 @@ import {
   Range,
   SetCacheLifetime,
 } from '../../../packages/client/src/rpc.ts'
+import { Role } from '../../../src/raft/index.ts'
 import { regionPoint } from '../../../src/worker/routing/proximity.ts'
 import { bytes, text } from '../../harness/encoding.ts'
 import { FaultCounts, violated } from '../../harness/faults.ts'
@@ -23,6 +24,7 @@ import { Loop } from '../../harness/loop.ts'
 import { Network } from '../../harness/network.ts'
 import type { SimNode } from '../../harness/node.ts'
 import { Prng } from '../../harness/prng.ts'
+import { put } from '../../harness/requests.ts'
 import { Trace } from '../../harness/trace.ts'
 import { Chaos } from '../chaos.ts'
 import type { IsolateWorld } from '../deployment/isolate.ts'
@@ -237,21 +239,30 @@ class Scenario {
     else node.jump(prng.pick([50, 1000, 10_000, -LARGE_STEP_MS]))
   }
 
-  /** Delays the responses to a member's check, cuts it off, and reads as that check expires. */
+  /**
+   * Delays the responses to a member's check, and makes it miss a write in the meantime. It is then
+   * cut off completely, and read from just before the check expires.
+   */
   private cutOffDuringCheck(): void {
     const { loop, limits, net } = this.world
-    const node = this.prng.pick(this.objects.nodes)
+    const { nodes } = this.objects
+    const leader = nodes.find((n) => n.incarnation?.member?.inspect().role === Role.Leader)
+    const node = this.prng.pick(nodes)
+    if (leader === undefined || leader === node) return
+    const name = node.object.split(/[/.]/)[1] ?? ''
     node.jump(limits.freshMs)
     loop.after(0.5 * this.latencyMs, () => {
-      net.latencyMs = limits.freshMs / 15
+      net.latencyMs = limits.freshMs / 20
     })
     loop.after(2 * this.latencyMs, () => {
       net.latencyMs = this.latencyMs
-      this.cutOff(node.object.split(/[/.]/)[1] ?? '')
+      this.cutOff(name, [leader])
+      leader.call([{ ...put('missed'), requestId: this.prng.bytes(16) }], () => {})
     })
-    this.freshness.probe(node, () =>
-      loop.after((limits.freshMs - 3) / node.clockRate, () => this.freshness.probe(node)),
-    )
+    this.freshness.probe(node, () => {
+      this.cutOff(name)
+      loop.after((limits.freshMs - 3) / node.clockRate, () => this.freshness.probe(node))
+    })
   }
 
   /** Reports whether every member is up to date, using only calls that do not wake the cluster. */
@@ -418,12 +429,13 @@ class Scenario {
   }
 
   /** Partitions a member, often for longer than it stays fresh. Apps can still reach it. */
-  private cutOff(name: string): void {
+  private cutOff(name: string, from = this.objects.nodes): void {
     const { net, loop, limits } = this.world
-    const objects = this.objects.nodes.map(({ object }) => object)
-    const links = objects
-      .filter((object) => object.split(/[/.]/)[1] === name)
-      .flatMap((own) => objects.flatMap((other) => [`${own}>${other}`, `${other}>${own}`]))
+    const links = this.objects.nodes
+      .filter(({ object }) => object.split(/[/.]/)[1] === name)
+      .flatMap(({ object: own }) =>
+        from.flatMap(({ object }) => [`${own}>${object}`, `${object}>${own}`]),
+      )
     for (const link of links) net.blocked.add(link)
     loop.after(3 * (this.lifetimeMs + this.prng.float() * limits.freshMs), () => {
       for (const link of links) net.blocked.delete(link)
