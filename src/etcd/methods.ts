@@ -244,7 +244,9 @@ function admitLane(body: Uint8Array): Lane {
   return body.length > 0 ? 'quorum' : 'local'
 }
 
-/** Returns the lane of a valid RangeRequest, from `range_end`, `serializable` and the cache field. */
+/**
+ * Returns the lane of a valid RangeRequest, from `range_end`, `serializable` and the cache field.
+ */
 function rangeLane(body: Uint8Array): Lane {
   let isRange = false
   let isLocal = false

@@ -98,9 +98,10 @@ export const DEFAULT_CACHE_LIFETIME_MS = 5000
 export const MAX_CACHE_LIFETIME_MS = 300_000
 
 /**
- * How long a member serves cache refreshes as fresh after it has checked that it has every committed
- * write. A refresh starts the next check after half of this time. If exceeded: another member serves
- * the refresh, or the response is marked stale. Test: `test/member/peer/freshness.test.ts`
+ * How long a member serves cache refreshes as fresh after it has checked that it has every
+ * committed write. A refresh starts the next check after half of this time. If exceeded: another
+ * member serves the refresh, or the response is marked stale. Test:
+ * `test/member/peer/freshness.test.ts`
  */
 export const FRESH_MS = 20_000
 

@@ -59,8 +59,8 @@ export async function settleWrite<T>(
 }
 
 /**
- * Waits for the members, and then for the cached copies. Each response says how much longer to wait,
- * so the earliest of these times counts. Rejects only with a SettleError.
+ * Waits for the members, and then for the cached copies. Each response says how much longer to
+ * wait, so the earliest of these times counts. Rejects only with a SettleError.
  */
 export async function settle(
   caller: Caller,
