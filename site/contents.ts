@@ -61,6 +61,7 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
       'docs/internals/leases.md',
       'docs/internals/sleep.md',
       'docs/internals/settle.md',
+      'docs/internals/schemas.md',
       'docs/internals/membership.md',
       'docs/internals/edge.md',
       'docs/internals/memory.md',

@@ -252,10 +252,6 @@ export const REASONS: ReadonlySet<string> = new Set([
   ...Object.values(GENERAL),
 ])
 
-function quoteKey(key: Uint8Array): string {
-  return JSON.stringify(new TextDecoder().decode(key.subarray(0, 300)))
-}
-
 /** Returns `name` as a reason, or null if this version does not recognize it. */
 export function parseReason(name: string | null | undefined): Reason | null {
   return name && REASONS.has(name) ? (name as Reason) : null
@@ -413,17 +409,17 @@ export const Errors = {
       `quorate: ${feature} requires a newer cluster format: run "quorate upgrade finalize"`,
       'upgradeNotFinalized',
     ),
-  /** `path` is the location within the key's value. */
-  invalidValue: (key: Uint8Array, path: readonly string[], problem: string): EtcdError =>
+  /** `key` is quoted, and may be followed by a location within its value. */
+  invalidValue: (key: string, problem: string): EtcdError =>
     new EtcdError(
       Code.InvalidArgument,
-      `quorate: invalid value for ${quoteKey(key)}${path.length > 0 ? ` at ${path.join('.').slice(0, 200)}` : ''}: ${problem}`,
+      `quorate: invalid value for ${key}: ${problem}`,
       'invalidValue',
     ),
-  invalidSchema: (prefix: Uint8Array, problem: string): EtcdError =>
+  invalidSchema: (prefix: string, problem: string): EtcdError =>
     new EtcdError(
       Code.InvalidArgument,
-      `quorate: invalid schema for ${quoteKey(prefix)}: ${problem}`,
+      `quorate: invalid schema for ${prefix}: ${problem}`,
       'invalidSchema',
     ),
   notSettled: (problem: string): EtcdError =>

@@ -20,9 +20,9 @@ export const MAX_SCHEMA_PREFIX_BYTES = 256
 export const MAX_SCHEMA_DEPTH = 64
 
 /**
- * The work that checking one write may take. A value costs about one step for each of its items, and
- * for each alternative that the item is checked against. If exceeded: `invalidValue`.
- * Test: `test/schema/schema.test.ts`
+ * The work that checking one write may take. A value costs about one step for each of its items,
+ * and for each alternative that the item is checked against. If exceeded: `invalidValue`. Test:
+ * `test/schema/schema.test.ts`
  */
 export const MAX_SCHEMA_STEPS = 100_000
 

@@ -363,7 +363,7 @@ export class Member {
 
   /** The name of the leader as seen by this member, or empty if unknown. */
   get leaderName(): string {
-    return this.replica?.leaderName ?? ''
+    return this.replica?.nameOf(this.replica.likelyLeader) ?? ''
   }
 
   /** The version of this object's member address list. */

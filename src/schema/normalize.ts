@@ -73,7 +73,9 @@ const CHILDREN = ['properties', 'additionalProperties', 'prefixItems', 'items', 
 const LISTS = ['allOf', 'anyOf', 'oneOf', 'prefixItems']
 /** These can take more than linear time, so members leave them to the tools and the readers. */
 const SLOW = ['pattern', 'uniqueItems']
-/** Only readers check these. `format` is an annotation by default, and validators disagree on it. */
+/**
+ * Only readers check these. `format` is an annotation by default, and validators disagree on it.
+ */
 const UNCHECKED =
   /^(format|patternProperties|unevaluated\w+|depend\w+|(min|max)?[cC]ontains|\$dynamicRef|\$recursiveRef)$/
 

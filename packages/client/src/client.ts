@@ -402,7 +402,7 @@ export class Client {
   ): Config<Input, Output> {
     check('config', arguments, CONFIG_PARAMETERS)
     const keys = this.namespace(prefix)
-    return new Config({ prefix, schema, keys, caller: this.#caller }, options)
+    return new Config({ prefix, schema, keys, space: keys.#space, caller: this.#caller }, options)
   }
 
   /**

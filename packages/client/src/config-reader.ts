@@ -2,11 +2,13 @@
 import { waitUntil } from '#wait-until'
 import type { PrefixCache } from './cached.ts'
 import { type CallOptions, isWorker } from './caller.ts'
-import { ConfigError, type ConfigIssue, type ConfigSnapshot, type Frozen } from './config-types.ts'
-import { fieldsOf, validate, withRevisionJSON } from './config-values.ts'
+import { skipInvalidWrites, type Valid } from './config-repair.ts'
+import { ConfigError, type ConfigIssue, type ConfigSnapshot } from './config-types.ts'
+import { fieldsOf, type StoredFields, validate, withRevisionJSON } from './config-values.ts'
 import type { ConfigTarget } from './config-writer.ts'
 import { cancellationError } from './errors.ts'
 import { logError, MAX_WAIT_MS, report } from './outage.ts'
+import { PastStates } from './past-states.ts'
 import { type CachedOptions, fallbackOf, type Values } from './snapshot.ts'
 import { pause, stopwatch } from './time.ts'
 
@@ -18,16 +20,18 @@ const RETRY_MS = 1000
  * or hang for reasons of its own, such as a lookup that is down.
  */
 interface Check<Output> {
-  valid?: { readonly value: Frozen<Output> }
+  valid?: Valid<Output>
   /** The latest failure. */
   error?: ConfigError
+  /** The configuration without the invalid writes. It is redone only if the failure changes. */
+  repaired?: (Valid<Output> & { readonly cause: string }) | undefined
   /** The latest run of the validator. `running` is set until it ends. */
   run?: { readonly age: () => number; running?: Promise<void> | undefined }
   /** The longest that a read has waited in vain for the validator, in milliseconds. */
   futileMs: number
 }
 
-/** Validates each version of a configuration, and remembers the last valid one. */
+/** Validates each version of a configuration, skips invalid writes, and remembers the result. */
 export class ConfigReader<Output> {
   readonly resets: number
   readonly #target: ConfigTarget<Output>
@@ -37,16 +41,22 @@ export class ConfigReader<Output> {
   readonly #checks = new WeakMap<Values['entries'], Check<Output>>()
   #readCount = 0
   /** `read` is the number of the read that returned the value. Never set with `maxStale`. */
-  #lastValid: { value: Frozen<Output>; revision: bigint; read: number } | undefined
+  #lastValid: (Valid<Output> & { revision: bigint; read: number }) | undefined
+  readonly #fallback: StoredFields[] = []
+  readonly #past: PastStates
 
   constructor(target: ConfigTarget<Output>, options: CachedOptions, resets: number) {
     this.resets = resets
     this.#target = target
     this.#options = options
+    this.#past = new PastStates(target)
     const fallback = options.fallback && toStored(options.fallback)
     this.#cache = target.keys.cached('', { ...options, fallback })
     // Report an invalid fallback now, rather than in the outage that needs it.
-    if (fallback) this.#start(fallbackOf('', fallback), { futileMs: -1 })
+    if (fallback === undefined) return
+    const values = fallbackOf('', fallback)
+    this.#fallback.push(fieldsOf(values.entries.values()))
+    this.#start(values, { futileMs: -1 })
   }
 
   async read(options: CallOptions): Promise<ConfigSnapshot<Output>> {
@@ -55,19 +65,22 @@ export class ConfigReader<Output> {
     const read = ++this.#readCount
     const check = this.#checks.get(entries) ?? { futileMs: -1 }
     if (check.valid === undefined) await this.#validate(snapshot, check, options)
-    if (check.valid === undefined) {
-      // The defaults are not a safe fallback: they could undo a kill switch.
-      if (this.#lastValid === undefined) throw check.error
-      const { value, revision } = this.#lastValid
-      return withRevisionJSON({ value, revision, stale: true, error: check.error })
-    }
-    const { value } = check.valid
+    const usable = check.valid ?? check.repaired
     // The fallback, whose revision is 0, applies only until there is a copy.
     const canServeStale = revision > 0n && this.#options.maxStale === undefined
     // An asynchronous validator may finish an older version after a newer one.
-    if (canServeStale && read > (this.#lastValid?.read ?? 0))
-      this.#lastValid = { value, revision, read }
-    return withRevisionJSON({ value, revision, stale, error })
+    if (usable && canServeStale && read > (this.#lastValid?.read ?? 0))
+      this.#lastValid = { ...usable, revision, read }
+    if (check.valid) return withRevisionJSON({ value: check.valid.value, revision, stale, error })
+    // The defaults are not a safe fallback: they could undo a kill switch.
+    const last = this.#lastValid
+    if (last === undefined) throw check.error
+    return withRevisionJSON({
+      value: last.value,
+      revision: last.revision,
+      stale: true,
+      error: check.error,
+    })
   }
 
   /** Runs the validator if that is due. When it returns, `check` has a value or an error. */
@@ -95,17 +108,38 @@ export class ConfigReader<Output> {
 
   #start(snapshot: Values, check: Check<Output>): void {
     const run: Check<Output>['run'] = { age: stopwatch() }
-    const fields = fieldsOf(snapshot.entries.values())
-    run.running = validate(this.#target.schema, fields)
+    run.running = this.#run(snapshot, check)
       // Copying the output runs the app's code too, if it contains a proxy.
-      .catch((thrown: unknown) => ({ issues: [{ path: [], message: String(thrown) }] }))
-      .then((result) => {
+      .catch((thrown: unknown) =>
+        this.#fail(snapshot, check, [{ path: [], message: String(thrown) }]),
+      )
+      .then(() => {
         run.running = undefined
-        if (result.issues) this.#fail(snapshot, check, result.issues)
-        else check.valid ??= result
       })
     check.run = run
     waitUntil(run.running)
+  }
+
+  async #run(snapshot: Values, check: Check<Output>): Promise<void> {
+    const { schema } = this.#target
+    const current = { revision: snapshot.revision, entries: [...snapshot.entries.values()] }
+    const fields = fieldsOf(current.entries)
+    const result = await validate(schema, fields)
+    if (!result.issues) {
+      check.valid ??= { fields, value: result.value }
+      if (current.revision > 0n) this.#past.clear()
+      return
+    }
+    const { issues } = result
+    const cause = JSON.stringify(issues)
+    const mayRepair = current.revision > 0n && this.#options.maxStale === undefined
+    if (mayRepair && cause !== check.repaired?.cause) {
+      const lastKnown = [...(this.#lastValid ? [this.#lastValid.fields] : []), ...this.#fallback]
+      const reads = this.#past.startRepair(current.revision)
+      const repaired = await skipInvalidWrites(schema, current, issues, reads.at, lastKnown)
+      check.repaired = repaired && { ...repaired, cause: reads.hasFailed() ? '' : cause }
+    }
+    this.#fail(snapshot, check, issues)
   }
 
   /** Records a failure, and reports it if it is the first for this version. */

@@ -2,6 +2,7 @@
 
 import { type Code, QuorateError } from './errors.ts'
 import type { WriteResult } from './operations.ts'
+import type { CommitOptions } from './transaction.ts'
 
 /**
  * The part of the [Standard Schema](https://standardschema.dev) interface that `q.config` uses.
@@ -75,15 +76,25 @@ type Defined<Input, Output> = keyof {
 export interface ConfigSnapshot<Output> {
   /** The configuration, as `config.get` returns it. */
   readonly value: Frozen<Output>
-  /** A revision at which `value` was the stored configuration. 0n for the fallback. */
+  /** The revision at which `value` was read. 0n for the fallback. */
   readonly revision: bigint
   /**
-   * True if `value` is the last valid configuration or the fallback, because the cluster is
-   * unavailable or the stored configuration is invalid. A stale value may miss a settled write.
+   * True if the cluster is unavailable, or if `value` leaves out a write that the schema rejects. A
+   * stale value may miss a settled write.
    */
   readonly stale: boolean
   /** Why the value is stale. It is a `ConfigError` if the stored configuration is invalid. */
   readonly error: QuorateError | undefined
+}
+
+/** Options for `config.set`. */
+export interface ConfigSetOptions extends CommitOptions {
+  /**
+   * Rejects with code `FAILED_PRECONDITION` if a field has changed since this revision, which comes
+   * from `config.snapshot()` or an earlier `set`. Use it to save a form without overwriting a
+   * change that its user has not seen.
+   */
+  readonly ifRevision?: bigint | undefined
 }
 
 /** The result of `config.set`. */

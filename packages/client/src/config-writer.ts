@@ -2,12 +2,14 @@
 import type { PrefixCache } from './cached.ts'
 import type { Caller, CallOptions } from './caller.ts'
 import { PLAIN } from './check.ts'
+import { applyChanges, skipInvalidWrites, type Valid } from './config-repair.ts'
 import {
   ConfigError,
   type ConfigIssue,
   type ConfigResult,
   type ConfigRollbackResult,
   type ConfigSchema,
+  type ConfigSetOptions,
   RESET,
 } from './config-types.ts'
 import { runUpdate } from './config-update.ts'
@@ -22,8 +24,9 @@ import {
 } from './config-values.ts'
 import { QuorateError } from './errors.ts'
 import type { HistoryOptions, HistoryPage, RollbackOptions, RollbackResult } from './history.ts'
-import { type Range, toBytes, toText } from './keys.ts'
+import { type KeySpace, type Range, toBytes, toText } from './keys.ts'
 import * as op from './operations.ts'
+import { unlessCompacted } from './past-states.ts'
 import { settleWrite } from './settle.ts'
 import type { CachedOptions } from './snapshot.ts'
 import { sleep, stopwatch } from './time.ts'
@@ -41,6 +44,8 @@ export interface ConfigTarget<Output> {
     history(keys: Range, options: HistoryOptions): Promise<HistoryPage>
     rollback(keys: Range, revision: bigint, options: RollbackOptions): Promise<RollbackResult>
   }
+  /** The key space of `keys`. */
+  readonly space: KeySpace
   readonly caller: Caller
 }
 
@@ -49,11 +54,8 @@ type Changes = ReadonlyMap<string, Uint8Array | null>
 
 const ALL = { prefix: '' }
 
-/**
- * A write has one condition for each stored field and one for the prefix, and a transaction has at
- * most 128 conditions.
- */
-const MAX_FIELDS = 127
+/** A transaction has at most 128 conditions, and one of them is on the whole prefix. */
+const MAX_GUARDED_FIELDS = 127
 
 const ROUNDED = 'has an integer that JavaScript would round. Store it as a string'
 
@@ -61,7 +63,7 @@ const ROUNDED = 'has an integer that JavaScript would round. Store it as a strin
 export function setConfig<Output>(
   target: ConfigTarget<Output>,
   update: object,
-  { settle, ...options }: CommitOptions,
+  { settle, ...options }: ConfigSetOptions,
 ): Promise<ConfigResult<Output>> {
   // Settle separately, because a commit with `settle` would also wait after every conflict.
   const write = () => commitUpdate(target, update, options)
@@ -116,18 +118,16 @@ export async function rollbackConfig<Output>(
  * changed in the meantime. Retries after a conflict until the timeout.
  */
 async function commitUpdate<Output>(
-  { prefix, schema, keys, caller }: ConfigTarget<Output>,
+  target: ConfigTarget<Output>,
   update: object,
-  options: CommitOptions,
+  { ifRevision, ...options }: ConfigSetOptions,
 ): Promise<ConfigResult<Output>> {
+  const { prefix, schema, keys, caller } = target
   const { signal, timeout = caller.timeout } = options
   const summary = `cannot update the configuration under "${prefix}"`
   const fixed = typeof update === 'function' ? undefined : encode(update, summary)
-  const compute = async (stored: StoredFields): Promise<Changes> => {
-    const current = await validate(schema, stored)
-    if (current.issues)
-      throw new ConfigError('FAILED_PRECONDITION', `${summary}, which is invalid`, current.issues)
-    const changed = await runUpdate(schema, stored, current.value, (value) => {
+  const compute = async ({ fields: stored, value: current }: Valid<Output>): Promise<Changes> => {
+    const changed = await runUpdate(schema, stored, current, (value) => {
       const patch = (update as (value: unknown) => object)(value)
       PLAIN(patch, 'set: the result of the function')
       checkPatch(patch, summary)
@@ -142,14 +142,20 @@ async function commitUpdate<Output>(
   const age = stopwatch()
   for (let conflicts = 1; ; conflicts++) {
     const entries = await keys.getAll(ALL, { signal, timeout })
+    if (ifRevision !== undefined) await requireUnchanged(target, entries, ifRevision, options)
     const stored = fieldsOf(entries)
-    const changes = fixed ?? (await compute(stored))
-    const result = await validateChanges(schema, stored, changes)
+    const base = await effective(target, entries, options)
+    if (!fixed && base.issues)
+      throw new ConfigError('FAILED_PRECONDITION', `${summary}, which is invalid`, base.issues)
+    const changes = fixed ?? (await compute(base as Valid<Output>))
+    let result = await validateChanges(schema, stored, changes)
+    // Readers skip the invalid writes, so those must not block a change to another field.
+    if (result.issues) result = await validateChanges(schema, base.fields, changes)
     if (result.issues) throw new ConfigError('INVALID_ARGUMENT', summary, result.issues)
     const operations = Array.from(changes, ([name, value]) =>
       value === null ? op.delete(name) : op.put(name, value),
     )
-    const { succeeded, revision } = await ifUnchanged(keys.txn(), stored, entries.revision)
+    const { succeeded, revision } = await ifUnchanged(keys.txn(), stored, changes, entries.revision)
       .then(...operations)
       .commit(options)
     if (succeeded) return withRevisionJSON({ value: result.value, revision })
@@ -160,6 +166,44 @@ async function commitUpdate<Output>(
   }
 }
 
+/**
+ * Returns the configuration that readers serve. If an invalid value cannot be traced back, the
+ * result has `issues`, and its `fields` lack the fields that those name.
+ */
+async function effective<Output>(
+  { schema, keys }: ConfigTarget<Output>,
+  entries: op.Entries,
+  { signal, timeout }: CallOptions,
+): Promise<Validation<Output> & { readonly fields: StoredFields }> {
+  const fields = fieldsOf(entries)
+  const result = await validate(schema, fields)
+  if (!result.issues) return { ...result, fields }
+  const readAt = (revision: bigint) =>
+    keys.getAll(ALL, { revision, signal, timeout }).catch(unlessCompacted)
+  const current = { revision: entries.revision, entries }
+  const repaired = await skipInvalidWrites(schema, current, result.issues, readAt, [])
+  for (const { path } of result.issues) fields.delete(String(path[0]))
+  return repaired ?? { ...result, fields }
+}
+
+/** Throws if a field has been written or deleted since `revision`. */
+async function requireUnchanged(
+  { keys, prefix }: ConfigTarget<unknown>,
+  entries: op.Entries,
+  revision: bigint,
+  { signal, timeout }: CallOptions,
+): Promise<void> {
+  const isNewer = entries.some((entry) => isFieldName(entry.key) && entry.revision > revision)
+  // Only the earlier keys reveal a delete. If they are compacted, a delete cannot be ruled out.
+  const earlier = isNewer
+    ? undefined
+    : await keys.getAll(ALL, { revision, signal, timeout }).catch(unlessCompacted)
+  if (earlier && fieldsOf(earlier).size === fieldsOf(entries).size) return
+  const problem = isNewer || earlier ? 'has changed since' : 'is compacted at'
+  const text = `the configuration under "${prefix}" ${problem} revision ${revision}: read it again`
+  throw new QuorateError('FAILED_PRECONDITION', text)
+}
+
 /** Validates the configuration that `changes` would leave. */
 async function validateChanges<Output>(
   schema: ConfigSchema<unknown, Output>,
@@ -167,15 +211,7 @@ async function validateChanges<Output>(
   changes: Changes,
 ): Promise<Validation<Output>> {
   const next = new Map(stored)
-  for (const [name, value] of changes)
-    if (value === null) next.delete(name)
-    else next.set(name, value)
-  const count = Math.max(stored.size, next.size)
-  if (count > MAX_FIELDS) {
-    const advice = 'Delete unused keys, or group fields in objects'
-    const message = `${count} stored fields exceed the limit of ${MAX_FIELDS}. ${advice}`
-    return { issues: [{ path: [], message }] }
-  }
+  applyChanges(next, changes)
   // Any stored field can be reset, including one that the schema no longer has.
   const written = [...changes.keys()].filter((name) => next.has(name) || !stored.has(name))
   return validate(schema, next, written)
@@ -211,15 +247,25 @@ function patchIssue(name: string, value: unknown): ConfigIssue | undefined {
 
 /**
  * Adds the conditions that no field has changed since `revision`. The condition on the prefix
- * detects puts. It cannot detect deletes, so each field must also still exist.
+ * detects puts. It cannot detect deletes, so the fields must also still exist. If there are too
+ * many to list, the changed ones come first.
  */
-function ifUnchanged(txn: Transaction, stored: StoredFields, revision: bigint): Transaction {
+function ifUnchanged(
+  txn: Transaction,
+  stored: StoredFields,
+  changes: Changes,
+  revision: bigint,
+): Transaction {
+  const names = [...new Set([...changes.keys(), ...stored.keys()])].filter((name) =>
+    stored.has(name),
+  )
   let guarded = txn.and((space) => ({
     ...space.range(ALL),
     target: 'MOD',
     result: 'LESS',
     mod_revision: revision + 1n,
   }))
-  for (const name of stored.keys()) guarded = guarded.and(name, 'version', '>', 0)
+  for (const name of names.slice(0, MAX_GUARDED_FIELDS))
+    guarded = guarded.and(name, 'version', '>', 0)
   return guarded
 }

@@ -10,6 +10,7 @@ import {
   optional,
   PLAIN,
   REVISION,
+  type Rule,
   settings,
 } from './check.ts'
 import type { ConfigReader } from './config-reader.ts'
@@ -18,6 +19,7 @@ import type {
   ConfigPatch,
   ConfigResult,
   ConfigRollbackResult,
+  ConfigSetOptions,
   ConfigSnapshot,
   Frozen,
 } from './config-types.ts'
@@ -47,6 +49,12 @@ export const CONFIG_PARAMETERS = {
 }
 
 const COMMIT_OPTIONS = settings(COMMIT)
+/** In a read, revision 0 means the current revision, so a check against it would always pass. */
+const PAST_REVISION: Rule = (value, path) => {
+  REVISION(value, path)
+  is('at least 1n', Boolean)(value, path)
+}
+const SET_OPTIONS = settings({ ...COMMIT, ifRevision: PAST_REVISION })
 const PATCH = is(
   'an object or a function',
   (value) => isPlain(value) || typeof value === 'function',
@@ -70,9 +78,9 @@ export class Config<Input, Output = Input> {
    * Returns the configuration from memory, with the schema's defaults and transforms applied. The
    * value is a frozen copy, because all callers share it.
    *
-   * In an outage, or if the stored configuration is invalid, this returns the last valid one that
-   * it has read, unless `maxStale` is set. If there is none, an outage returns the `fallback` or
-   * rejects with a `QuorateError`, and an invalid configuration rejects with a `ConfigError`.
+   * It skips any write that the schema rejects, and in an outage it returns the last value that it
+   * has read, or the `fallback`. With `maxStale`, or if there is no valid value to return, it
+   * rejects instead: with a `ConfigError` if the configuration is invalid.
    *
    * ```ts
    * const { checkout } = await config.get()
@@ -118,9 +126,9 @@ export class Config<Input, Output = Input> {
    */
   async set(
     patch: ConfigPatch<Input> | ((current: ConfigInput<Input, Output>) => ConfigPatch<Input>),
-    options: CommitOptions = {},
+    options: ConfigSetOptions = {},
   ): Promise<ConfigResult<Output>> {
-    check('set', arguments, { patch: PATCH, options: COMMIT_OPTIONS })
+    check('set', arguments, { patch: PATCH, options: SET_OPTIONS })
     const { setConfig } = await import('./lazy.ts')
     return setConfig(this.#target, patch, options)
   }
@@ -154,9 +162,7 @@ export class Config<Input, Output = Input> {
     revision: bigint,
     options: CommitOptions = {},
   ): Promise<ConfigRollbackResult<Output>> {
-    check('rollback', arguments, { revision: REVISION, options: COMMIT_OPTIONS })
-    // In a read, revision 0 means the current revision, so the rollback would silently do nothing.
-    is('at least 1n', Boolean)(revision, 'rollback: revision')
+    check('rollback', arguments, { revision: PAST_REVISION, options: COMMIT_OPTIONS })
     const { rollbackConfig } = await import('./lazy.ts')
     return rollbackConfig(this.#target, revision, options)
   }

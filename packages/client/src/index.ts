@@ -19,6 +19,7 @@ export {
   type ConfigResult,
   type ConfigRollbackResult,
   type ConfigSchema,
+  type ConfigSetOptions,
   type ConfigSnapshot,
   type Frozen,
   RESET,

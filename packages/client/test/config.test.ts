@@ -7,11 +7,13 @@ import { useJumpingClock } from '../../../test/harness/timers.ts'
 import { Deployment, LOCAL_ORIGIN } from '../../../test/worker/deployment.ts'
 import { discardCopies } from '../src/cached.ts'
 import {
+  type Client,
   ConfigError,
   type ConfigInput,
   type ConfigOptions,
   type ConfigSchema,
   connect,
+  op,
   RESET,
   SettleError,
 } from '../src/index.ts'
@@ -30,6 +32,7 @@ function setUp<Input extends object, Output>(
   const deployment = Deployment.single()
   const network = {
     calls: 0,
+    ranges: [] as { readonly serializable?: boolean }[],
     settleCalls: 0,
     canSettle: true,
     isDown: false,
@@ -43,6 +46,7 @@ function setUp<Input extends object, Output>(
     session: false,
     fetch: async (url, init) => {
       network.calls++
+      if (String(url).endsWith('/range')) network.ranges.push(JSON.parse(String(init?.body)))
       if (String(url).endsWith('/settle')) {
         network.settleCalls++
         if (!network.canSettle) return Response.json({ code: 13, message: 'down' }, { status: 500 })
@@ -235,22 +239,21 @@ describe('reads', () => {
     ['overflows a number', '1e999', ['extra']],
     ['has a __proto__ property', '{"__proto__":{"admin":true}}', ['extra', '__proto__']],
     ['is nested too deeply', `${'['.repeat(50_000)}${']'.repeat(50_000)}`, ['extra']],
-  ])('keep the last valid configuration if a value %s', async (_, bytes, path) => {
+  ])('skip a write whose value %s', async (_, bytes, path) => {
     const { config, other, reported } = setUp(ZOD, {})
-    const { revision } = await config.set({ checkout: false })
-    const { value } = await config.snapshot()
-    await other.put(`app/${path[0]}`, bytes)
+    const { value } = await config.set({ checkout: false })
+    const { revision } = await other.put(`app/${path[0]}`, bytes)
     for (let i = 0; i < 3; i++) {
       const snapshot = await config.snapshot()
       expect({ ...snapshot }).toEqual({ value, revision, stale: true, error: reported[0] })
-      expect(await config.get()).toBe(value)
+      expect(await config.get()).toBe(snapshot.value)
     }
     expect(reported).toMatchObject([{ code: 'FAILED_PRECONDITION', issues: [{ path }] }])
     await other.delete(`app/${path[0]}`)
     expect(await config.snapshot()).toMatchObject({ stale: false, error: undefined })
   })
 
-  test('throw if there is no last valid configuration, and report each change once', async () => {
+  test('throw with maxStale if the configuration is invalid, and report each change once', async () => {
     const { config, other, reported } = setUp(ZOD)
     for (const value of ['0', '-1']) {
       await other.put('app/rateLimit', value)
@@ -280,14 +283,14 @@ describe('reads', () => {
     const logged = vi.spyOn(console, 'error').mockImplementation(() => {})
     const { config, other } = setUp(ZOD, { onError: undefined })
     await other.put('app/checkout', '1')
-    await rejectedPaths(config.get(), 'FAILED_PRECONDITION')
+    await config.get()
     expect(logged.mock.calls).toEqual([[expect.stringMatching(/^quorate: .* invalid: checkout/)]])
   })
 
   test('resetting the caches also discards the last valid configuration', async () => {
     const { config, other } = setUp(ZOD, {})
     await config.get()
-    await other.put('app/checkout', '1')
+    await other.compact((await other.put('app/checkout', '1')).revision)
     discardCopies()
     await rejectedPaths(config.get(), 'FAILED_PRECONDITION')
   })
@@ -307,8 +310,103 @@ describe('reads', () => {
     await config.get()
     finish.resolve(true)
     await slow
-    await other.put('app/rateLimit', '0')
+    await other.compact((await other.put('app/rateLimit', '0')).revision)
     expect((await config.get()).rateLimit).toBe(2)
+  })
+})
+
+describe('an invalid write', () => {
+  const LIMITS = z
+    .object({ on: z.boolean(), min: z.int().default(1), max: z.int().default(10) })
+    .refine(({ min, max }) => min <= max, { path: ['max'] })
+  type Step = Readonly<Record<string, string | null>>
+  const write = (q: Client, step: Step) =>
+    q
+      .txn()
+      .then(
+        ...Object.entries(step).map(([k, v]) =>
+          v === null ? op.delete(`app/${k}`) : op.put(`app/${k}`, v),
+        ),
+      )
+      .commit()
+  const toggles = Array.from({ length: 40 }, (_, i) => ({ on: String(i % 2 === 0) }))
+
+  test.each<[string, Step[], object]>([
+    ['does not block a later switch', [{ max: '25%' }, { on: 'false' }], { on: false, max: 50 }],
+    ['does not undo an earlier one', [{ on: 'false' }, { on: 'off' }, { on: '0' }], { on: false }],
+    [
+      'is skipped as a whole',
+      [{ min: '2', max: 'x' }, { on: 'false' }],
+      { on: false, min: 20, max: 50 },
+    ],
+    [
+      'is skipped with its deletes',
+      [{ min: null, max: 'x' }, { on: 'false' }],
+      { on: false, min: 20 },
+    ],
+    [
+      'may break a rule across fields',
+      [{ max: '30' }, { min: '40' }, ...toggles],
+      { on: false, min: 20, max: 30 },
+    ],
+    ['may be a reset', [{ max: '30' }, { max: null }, ...toggles], { on: false, max: 30 }],
+    [
+      'may delete a required field',
+      [{ on: 'false' }, { on: null }, { min: '3' }],
+      { on: false, min: 3 },
+    ],
+    [
+      'may follow a later valid one',
+      [{ max: 'x' }, { min: '4' }, { min: 'x' }],
+      { min: 4, max: 50 },
+    ],
+  ])('%s, in running and new isolates', async (_, steps, expected) => {
+    const { config, q, other } = setUp(LIMITS, {})
+    await write(other, { on: 'true', min: '20', max: '50' })
+    await config.get()
+    for (const step of steps) await write(other, step)
+    for (const reader of [config, q.config('app/', LIMITS, { onError() {} })])
+      expect(await reader.snapshot()).toMatchObject({
+        value: expected,
+        stale: true,
+        error: { name: 'ConfigError' },
+      })
+  })
+
+  test('costs one call, once, and needs no quorum', async () => {
+    const { config, other, network } = setUp(ZOD, {})
+    await other.put('app/rateLimit', '0')
+    const callsOf = async (write: Promise<unknown>) => {
+      await write
+      const before = network.calls
+      await config.get()
+      return network.calls - before
+    }
+    expect(await callsOf(Promise.resolve())).toBe(2)
+    expect(await callsOf(other.put('app/checkout', 'false'))).toBe(1)
+    expect(await callsOf(other.put('app/rateLimit', '1'))).toBe(1)
+    expect(network.ranges.every(({ serializable }) => serializable)).toBe(true)
+  })
+
+  test("falls back to the isolate's last value, and then the app's, if history is compacted", async () => {
+    const { config, q, other } = setUp(ZOD, {})
+    await config.set({ rateLimit: 5 })
+    await config.get()
+    await other.put('app/rateLimit', '0')
+    await other.compact((await other.put('app/checkout', 'false')).revision)
+    const newIsolate = (options: ConfigOptions) =>
+      q.config('app/', ZOD, { onError() {}, ...options }).get()
+    expect(await config.get()).toMatchObject({ checkout: false, rateLimit: 5 })
+    const fallback = { checkout: true, rateLimit: 7 }
+    expect(await newIsolate({ fallback })).toMatchObject({ checkout: false, rateLimit: 7 })
+    await rejectedPaths(newIsolate({}), 'FAILED_PRECONDITION')
+  })
+
+  test('takes a bounded number of calls, however long the history of invalid values', async () => {
+    const { config, other, network } = setUp(ZOD, { fallback: { rateLimit: 7 } })
+    for (let i = 0; i < 60; i++) await other.put('app/rateLimit', String(-i))
+    expect((await config.get()).rateLimit).toBe(7)
+    expect(network.calls).toBeLessThanOrEqual(25)
   })
 })
 
@@ -340,7 +438,7 @@ describe('the last known good value', () => {
     await vi.advanceTimersByTimeAsync(1000)
     await config.get().catch(() => {})
     await vi.advanceTimersByTimeAsync(1000)
-    await rejectedPaths(config.get(), 'FAILED_PRECONDITION')
+    expect(await config.get()).toEqual(DEFAULTS)
   })
 
   test('an invalid fallback is reported before an outage needs it', async () => {
@@ -433,15 +531,37 @@ describe('set', () => {
     expect(await stored()).toEqual({ 'app/rateLimit': '5' })
   })
 
-  test('repairs an invalid configuration only if the patch fixes all of it', async () => {
-    const { config, other } = setUp(ZOD)
-    await other.put('app/checkout', 'off')
+  test('changes other fields of an invalid configuration, and builds on what readers see', async () => {
+    const { config, other, stored } = setUp(ZOD)
+    await config.set({ rateLimit: 5 })
     await other.put('app/rateLimit', '0')
-    expect(await rejectedPaths(config.set({ checkout: false }))).toEqual([['rateLimit']])
-    const update = config.set(() => ({ checkout: false }))
-    expect(await rejectedPaths(update, 'FAILED_PRECONDITION')).toEqual([['checkout']])
-    await config.set({ checkout: false, rateLimit: RESET })
-    expect(await config.get()).toEqual({ ...DEFAULTS, checkout: false })
+    const { value } = await config.set({ checkout: false })
+    expect(value).toEqual({ ...DEFAULTS, checkout: false, rateLimit: 5 })
+    expect(await rejectedPaths(config.set({ hosts: 1 as never }))).toEqual([['hosts']])
+    await config.set(({ rateLimit }) => ({ rateLimit: 2 * rateLimit }))
+    expect(await stored()).toEqual({ 'app/checkout': 'false', 'app/rateLimit': '10' })
+  })
+
+  test('changes other fields even if the earlier values are compacted, but not by a function', async () => {
+    const { config, other } = setUp(ZOD)
+    await other.compact((await other.put('app/rateLimit', '0')).revision)
+    await config.set({ checkout: false })
+    const update = config.set(() => ({ checkout: true }))
+    expect(await rejectedPaths(update, 'FAILED_PRECONDITION')).toEqual([['rateLimit']])
+  })
+
+  test.each<[string, (other: Client) => Promise<unknown>, RegExp | null]>([
+    ['a put', (q) => q.put('app/rateLimit', '2'), /has changed since revision 2/],
+    ['a delete', (q) => q.delete('app/rateLimit'), /has changed since revision 2/],
+    ['a compaction', async (q) => q.compact((await q.put('x', '')).revision), /is compacted/],
+    ['a put of a nested key', (q) => q.put('app/locks/a', ''), null],
+  ])('with ifRevision, after %s', async (_, change, message) => {
+    const { config, other, interleave } = setUp(ZOD)
+    const { revision: ifRevision } = await config.set({ rateLimit: 1 })
+    if (String(message).includes('compacted')) await change(other)
+    else interleave(() => change(other))
+    const call = config.set({ checkout: false }, { ifRevision })
+    await (message ? expect(call).rejects.toThrow(message) : call)
   })
 
   test('stores the input, even if the schema transforms and renames it', async () => {
@@ -472,18 +592,18 @@ describe('set', () => {
     expect(network.calls).toBe(0)
   })
 
-  test('accepts any valid name for a record, up to 127 fields', async () => {
-    const { config, other, stored } = setUp(z.record(z.string(), z.number()))
+  test('accepts any valid name for a record, and more fields than one transaction has conditions', async () => {
+    const { config, other, stored, interleave } = setUp(z.record(z.string(), z.number()))
     for (const name of ['', 'a/b', '__proto__', '\ud800'])
       expect(await rejectedPaths(config.set({ [name]: 1 }))).toEqual([[name]])
     const fields = Object.fromEntries(Array.from({ length: 127 }, (_, i) => [`é${i}`, i]))
     await config.set(fields)
     await config.set({ é0: 1 })
-    await expect(config.set({ more: 1 })).rejects.toThrow('128 stored fields exceed the limit')
-    expect(Object.keys(await stored())).toHaveLength(127)
-    // Reads have no such limit.
-    for (const name of ['x', 'y', 'z']) await other.put(`app/${name}`, '1')
-    expect(Object.keys(await config.get())).toHaveLength(130)
+    for (const name of ['x', 'y', 'z']) await config.set({ [name]: 1 })
+    interleave(() => other.delete('app/z'))
+    await config.set(({ z = 10 }) => ({ z: z + 1 }))
+    expect(Object.keys(await stored())).toHaveLength(130)
+    expect((await config.get()).z).toBe(11)
   })
 
   test('works in a namespace, with an empty prefix', async () => {
@@ -636,7 +756,7 @@ test('results and errors work with JSON.stringify', async () => {
   expect(roundTrip(await config.snapshot())).toEqual({ ...json, stale: false })
   await other.put('app/at', '1')
   expect(roundTrip(await config.snapshot())).toMatchObject({
-    ...json,
+    value: json.value,
     error: { name: 'ConfigError', message: expect.any(String), issues: [{ path: ['at'] }] },
   })
 })

@@ -116,7 +116,7 @@ export class Schemas {
     const budget = { steps: MAX_SCHEMA_STEPS }
     let error: EtcdError | null = null
     for (const put of puts) {
-      if (budget.steps < 0) error ??= Errors.invalidValue(put.key, [], TOO_LARGE)
+      if (budget.steps < 0) error ??= Errors.invalidValue(quote(put.key), TOO_LARGE)
       error ??= startsWith(put.key, SCHEMA_KEYS)
         ? this.#checkSchema(put, budget)
         : this.#checkField(put, budget)
@@ -146,14 +146,16 @@ export class Schemas {
       parsed.set(id, schema instanceof PrefixSchema ? schema : null)
     }
     const issue = parsed.get(id)?.check(textOf(key.subarray(prefix.length)), value, budget)
-    return issue ? Errors.invalidValue(key, issue.path, issue.message) : null
+    if (!issue) return null
+    const at = issue.path.length > 0 ? ` at ${issue.path.join('.').slice(0, 200)}` : ''
+    return Errors.invalidValue(quote(key) + at, issue.message)
   }
 
   #checkSchema({ key, value, lease, ignoreValue }: Put, budget: Budget): EtcdError | null {
     // Older members would not enforce it.
     if (this.#flags.format < CONFIG_FORMAT) return Errors.upgradeNotFinalized('a schema')
     const prefix = key.subarray(SCHEMA_KEYS.length)
-    const fail = (problem: string): EtcdError => Errors.invalidSchema(prefix, problem)
+    const fail = (problem: string): EtcdError => Errors.invalidSchema(quote(prefix), problem)
     if (key.at(-1) !== SLASH) return fail('its prefix must be empty or end with "/"')
     if (prefix.length > MAX_SCHEMA_PREFIX_BYTES)
       return fail(`its prefix is longer than ${MAX_SCHEMA_PREFIX_BYTES} bytes`)
@@ -178,6 +180,10 @@ function parseSchema(json: Uint8Array, budget: Budget): PrefixSchema | SchemaErr
     budget.steps -= MAX_SCHEMA_STEPS / 10
     return error
   }
+}
+
+function quote(key: Uint8Array): string {
+  return JSON.stringify(textOf(key.subarray(0, 2 * MAX_SCHEMA_PREFIX_BYTES)))
 }
 
 function putsOf(op: RequestOp): PutRequest[] {

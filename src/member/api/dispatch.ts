@@ -6,16 +6,9 @@ import { assertNever } from '../../base/invariant.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { accountOf } from '../../etcd/call-owner.ts'
 import * as convert from '../../etcd/convert.ts'
-import { decodeRollback } from '../../etcd/history.ts'
 import { hasFlag, type MethodOf, methodSpec, type Route } from '../../etcd/methods.ts'
 import { MAX_APPLY_LAG, MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
-import {
-  checkMessage,
-  isReadOnly,
-  type RecentEntry,
-  type RollbackRequest,
-  resultToError,
-} from '../../mvcc/index.ts'
+import { checkMessage, isReadOnly, type RecentEntry, resultToError } from '../../mvcc/index.ts'
 import type { Clock, Host, Memory, Random, Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
@@ -28,12 +21,7 @@ import { decodeWrite, type EntryRequest, isStateRequest } from '../storage/log-e
 import { requireRequestId } from '../turn/ids.ts'
 import { Logger } from '../turn/logger.ts'
 import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/reply.ts'
-import {
-  rateLimitedResponse,
-  reserveOperations,
-  reserveRequest,
-  reserveRollback,
-} from './admission.ts'
+import { rateLimitedResponse, reserveOperations, reserveRequest } from './admission.ts'
 import { AuthCalls } from './auth.ts'
 import { CallMeter, type IncomingCall } from './call-meter.ts'
 import { ClusterCalls } from './clusters.ts'
@@ -259,11 +247,8 @@ export class CallDispatcher {
       this.#readCalls.hash(revision(convert.decodeHashKV(body)), reply)
     else if (method === Method.HISTORY) this.#readCalls.history(body, call, reply)
     else if (method === Method.GET_SCHEMA) this.#readCalls.schema(body, call, reply)
-    else if (method === Method.ROLLBACK) {
-      const request = decodeRollback(body)
-      if (request.dryRun) this.#readCalls.dryRun(request, call, reply)
-      else this.#rollback(call, request, body, reply)
-    } else if (method === Method.TXN) {
+    else if (method === Method.ROLLBACK) this.#readCalls.rollback(body, call, reply)
+    else if (method === Method.TXN) {
       const request = convert.decodeTxn(body)
       reserveOperations(call, request)
       if (isReadOnly(request)) this.#readCalls.txn(request, call, reply)
@@ -295,34 +280,6 @@ export class CallDispatcher {
   }
 
   // ---- writes ----
-
-  /** Queues a rollback. If a schema may apply, a dry run first finds the values to check. */
-  #rollback(call: Call, request: RollbackRequest, body: Uint8Array, reply: Reply): void {
-    const { schemas, access, store } = this.#replica
-    reserveRollback(call)
-    const write = (): void => this.#write(call, Method.ROLLBACK, body, reply)
-    const mayCheck = () => !this.#isRetry(call) && schemas.concerns(request)
-    if (!mayCheck()) {
-      write()
-      return
-    }
-    // The member must have the target revision, and any earlier attempt.
-    this.#readCalls.whenReadable({ timeoutMs: call.timeoutMs ?? 0 }, true, reply, () => {
-      if (!mayCheck()) return write()
-      access.check(call, (principal) => permitsWrite(store, principal, request))
-      this.#readCalls.checkRollback(request, call, reply, (invalid) => {
-        if (invalid !== null && !this.#isRetry(call)) throw invalid
-        write()
-      })
-    })
-  }
-
-  /** Whether an earlier attempt of a write has been applied, or is waiting here. */
-  #isRetry(call: Call): boolean {
-    const { store, writes } = this.#replica
-    const id = requireRequestId(call)
-    return store.recent(id) !== null || writes.get(id) !== undefined
-  }
 
   /** Queues a write. `isConfirmed` means that a ReadIndex round has already completed for it. */
   #write(

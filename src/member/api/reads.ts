@@ -6,7 +6,7 @@ import { type CachedCopy, decodeCachedCopy, withCacheStatus } from '../../etcd/c
 import { accountOf } from '../../etcd/call-owner.ts'
 import { decode, encode } from '../../etcd/codec.ts'
 import * as convert from '../../etcd/convert.ts'
-import { decodeHistory, encodeHistoryResponse } from '../../etcd/history.ts'
+import { decodeHistory, decodeRollback, encodeHistoryResponse } from '../../etcd/history.ts'
 import {
   MAX_REFRESHES_PER_SECOND,
   MIN_REVISION_WAIT_MS,
@@ -34,14 +34,19 @@ import { type Revision, revision } from '../../types.ts'
 import { permitsTxn, permitsWrite } from '../access/permissions.ts'
 import type { Schemas } from '../access/schemas.ts'
 import type { Replica } from '../replica/replica.ts'
+import { requireRequestId } from '../turn/ids.ts'
 import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/reply.ts'
+import { reserveRollback } from './admission.ts'
 import type { IncomingCall } from './call-meter.ts'
 import type { HandlerContext } from './context.ts'
 import { getSchema } from './schema.ts'
 import { encodeResponse } from './write-responses.ts'
 
 type Call = IncomingCall
-type ReadContext = Pick<HandlerContext, 'header' | 'deadline' | 'requireState' | 'rejectInSafeMode'>
+type ReadContext = Pick<
+  HandlerContext,
+  'header' | 'deadline' | 'requireState' | 'rejectInSafeMode' | 'write'
+>
 
 export class ReadCalls {
   readonly #replica: Replica
@@ -164,31 +169,25 @@ export class ReadCalls {
     })
   }
 
-  /**
-   * Checks the values that a rollback would restore, and passes `done` the first error or null.
-   */
-  checkRollback(
-    request: RollbackRequest,
-    call: Call,
-    reply: Reply,
-    done: (error: EtcdError | null) => void,
-  ): void {
-    const { jobs, store, schemas } = this.#replica
-    jobs.start({
-      createJob: () => store.dryRun({ ...request, ifUnchangedSince: 0 }),
-      done: ({ response }) =>
-        replyOnError(reply, () => done(checkRestored(schemas, response, call))),
-      fail: (error) => reply(errorResponse(error)),
-      long: true,
-      deadline: this.#context.deadline(call),
-      working: reply.working,
-      queued: reply.queued,
-      owner: accountOf(call),
-    })
+  /** Serves a dry run, or queues a rollback. If a schema may apply, it first checks the values. */
+  rollback(body: Uint8Array, call: Call, reply: Reply): void {
+    const { schemas, store, writes } = this.#replica
+    const request = decodeRollback(body)
+    const write = (): void => this.#context.write(call, quorate.member.Method.ROLLBACK, body, reply)
+    const isRetry = (id = requireRequestId(call)) => Boolean(store.recent(id) ?? writes.get(id))
+    if (!request.dryRun) reserveRollback(call)
+    if (request.dryRun) this.#dryRun(request, call, reply)
+    else if (isRetry() || !schemas.concerns(request)) write()
+    else {
+      // The dry run catches up first, so it may reveal that an earlier attempt was applied.
+      const onResponse: Reply = (response) =>
+        response.code && !isRetry() ? reply(response) : replyOnError(reply, write)
+      this.#dryRun(request, { ...call, minRevision: 0 }, Object.assign(onResponse, reply))
+    }
   }
 
   /** Serves the dry run of a rollback. It needs the same permissions as the rollback itself. */
-  dryRun(request: RollbackRequest, call: Call, reply: Reply): void {
+  #dryRun(request: RollbackRequest, call: Call, reply: Reply): void {
     this.whenReadable(call, true, reply, () => {
       const { access, flags, store, schemas } = this.#replica
       access.check(call, (principal) => permitsWrite(store, principal, request))

@@ -311,10 +311,6 @@ export class Replica {
   get applyLag(): number {
     return this.applier.waiting
   }
-  /** The name of the leader as seen by this member. */
-  get leaderName(): string {
-    return this.nameOf(this.likelyLeader)
-  }
   /** Returns a member's name, or the empty string if the ID is not in the cluster. */
   nameOf(id: MemberId): string {
     return this.roster.get(id)?.name ?? ''

@@ -29,7 +29,7 @@ export function onRoleChange(
   if (role === Role.Candidate) counters.elections++
   replica.logLine('info', 'leader', {
     term: replica.term,
-    lead: replica.leaderName,
+    lead: replica.nameOf(replica.likelyLeader),
     role: roleName(role),
   })
 }

@@ -1,0 +1,184 @@
+/**
+ * Computes what a configuration would be without its invalid writes. It reads the keys at earlier
+ * revisions until it finds a valid state, and replays the later writes on top of that. A write that
+ * would make the result invalid is skipped as a whole. See docs/internals/schemas.md.
+ */
+import type { ConfigIssue, ConfigSchema, Frozen } from './config-types.ts'
+import { fieldsOf, isFieldName, type StoredFields, validate } from './config-values.ts'
+import type { Entry } from './entry.ts'
+
+/** One mistyped value takes one read. Finding the revision of a delete takes a binary search. */
+const MAX_READS = 24
+/** Beyond this many runs of the validator, the remaining writes are skipped. */
+const MAX_VALIDATIONS = 500
+
+/** The keys of a configuration at one revision. */
+export interface State {
+  readonly revision: bigint
+  readonly entries: readonly Entry[]
+}
+
+/** A configuration that the schema accepts. */
+export interface Valid<Output> {
+  readonly fields: StoredFields
+  readonly value: Frozen<Output>
+}
+
+/** The known effects of one write. A null value deletes the field. */
+interface Write {
+  /** It happened after `after`, and at `at` or earlier. A delete leaves no exact revision. */
+  readonly after: bigint
+  readonly at: bigint
+  readonly changes: Map<string, Uint8Array | null>
+}
+
+/** Returns the keys at a revision, or undefined if they cannot be read. */
+export type ReadAt = (revision: bigint) => Promise<readonly Entry[] | undefined>
+
+/**
+ * Returns the valid configuration, or undefined if there is none. `issues` are those of `current`.
+ * If no valid state can be read, the writes are replayed on the first valid one of `lastKnown`.
+ */
+export function skipInvalidWrites<Output>(
+  schema: ConfigSchema<unknown, Output>,
+  current: State,
+  issues: readonly ConfigIssue[],
+  readAt: ReadAt,
+  lastKnown: readonly StoredFields[],
+): Promise<Valid<Output> | undefined> {
+  return new Repair(schema, current, readAt).run(issues, lastKnown)
+}
+
+class Repair<Output> {
+  readonly #schema: ConfigSchema<unknown, Output>
+  readonly #readAt: ReadAt
+  /** The states that have been read, oldest first. */
+  readonly #states: State[]
+  readonly #tried = new Set<bigint>()
+  #validations = 0
+
+  constructor(schema: ConfigSchema<unknown, Output>, current: State, readAt: ReadAt) {
+    this.#schema = schema
+    this.#readAt = readAt
+    this.#states = [onlyFields(current)]
+    this.#tried.add(current.revision)
+  }
+
+  async run(issues: readonly ConfigIssue[], lastKnown: readonly StoredFields[]) {
+    let base = await this.#findValidState(issues)
+    const start = base ? (this.#states[0] as State).revision : 0n
+    for (const fields of lastKnown) base ??= await this.#ifValid(fields)
+    if (base === undefined) return undefined
+    for (;;) {
+      const writes = writesAfter(start, base.fields, this.#states)
+      const skipped: Write[] = []
+      const result = await this.#replay(base, writes, skipped)
+      // A skipped write hides the earlier values of its fields, and may have deleted others.
+      const wanted = skipped.flatMap(({ after, at }) => {
+        const mayDelete = writes.some((w) => w.after < at && at < w.at)
+        return after + 1n < at ? (after + at) / 2n : mayDelete ? [after, at] : after
+      })
+      let hasNews = false
+      for (const revision of wanted) if (revision > start) hasNews ||= await this.#read(revision)
+      if (!hasNews) return result
+    }
+  }
+
+  /** Goes back in ever larger steps, until the oldest state is valid. */
+  async #findValidState(issues: readonly ConfigIssue[]): Promise<Valid<Output> | undefined> {
+    for (let step = 1; ; step *= 4) {
+      if (!(await this.#read(earlierRevision(this.#states[0] as State, issues, step))))
+        return undefined
+      const fields = fieldsOf((this.#states[0] as State).entries)
+      const result = await validate(this.#schema, fields)
+      if (!result.issues) return { fields, value: result.value }
+      issues = result.issues
+    }
+  }
+
+  /** Applies all of `writes` if the result is valid, and otherwise each half in turn. */
+  async #replay(
+    base: Valid<Output>,
+    writes: readonly Write[],
+    skipped: Write[],
+  ): Promise<Valid<Output>> {
+    const fields = new Map(base.fields)
+    for (const { changes } of writes) applyChanges(fields, changes)
+    const result = writes.length === 0 ? base : await this.#ifValid(fields)
+    if (result !== undefined) return result
+    if (writes.length === 1 || this.#validations >= MAX_VALIDATIONS) {
+      skipped.push(writes[0] as Write)
+      return base
+    }
+    const half = writes.length >> 1
+    const next = await this.#replay(base, writes.slice(0, half), skipped)
+    return this.#replay(next, writes.slice(half), skipped)
+  }
+
+  async #ifValid(fields: StoredFields): Promise<Valid<Output> | undefined> {
+    this.#validations++
+    const result = await validate(this.#schema, fields)
+    return result.issues ? undefined : { fields, value: result.value }
+  }
+
+  /** Adds the state at a revision. Returns false if it is known already, or cannot be read. */
+  async #read(revision: bigint): Promise<boolean> {
+    const isSpent = this.#tried.size > MAX_READS || this.#validations >= MAX_VALIDATIONS
+    if (revision < 1n || this.#tried.has(revision) || isSpent) return false
+    this.#tried.add(revision)
+    const entries = await this.#readAt(revision)
+    if (entries === undefined) return false
+    this.#states.push(onlyFields({ revision, entries }))
+    this.#states.sort((a, b) => newestFirst(b.revision, a.revision))
+    return true
+  }
+}
+
+/** Guesses a revision at which an invalid state was still valid, about `step` writes earlier. */
+function earlierRevision(
+  { entries, revision }: State,
+  issues: readonly ConfigIssue[],
+  step: number,
+): bigint {
+  const named = new Set(issues.map(({ path }) => path[0]))
+  const revisions = (of: readonly Entry[]) =>
+    [...new Set(of.map((e) => e.revision))].sort(newestFirst)
+  const suspect = revisions(entries.filter(({ key }) => named.has(key))).at(-1)
+  if (suspect !== undefined) return suspect - 1n
+  // The cause is a delete, or a rule across fields.
+  const earlier = revisions(entries).filter((written) => written < revision)
+  return earlier[step - 1] ?? earlier.at(-1) ?? revision - BigInt(step)
+}
+
+/** Returns the writes that lead from `fields` at revision `start` through the later states. */
+function writesAfter(start: bigint, fields: StoredFields, states: readonly State[]): Write[] {
+  const writes = new Map<string, Write>()
+  const add = (after: bigint, at: bigint, name: string, value: Uint8Array | null): void => {
+    const write = writes.get(`${after} ${at}`) ?? { after, at, changes: new Map() }
+    writes.set(`${after} ${at}`, write)
+    write.changes.set(name, value)
+  }
+  let [since, names] = [start, new Set(fields.keys())]
+  for (const { revision, entries } of states.filter((state) => state.revision > start)) {
+    const next = new Set(entries.map(({ key }) => key))
+    for (const { key, value, revision: at } of entries) if (at > since) add(at - 1n, at, key, value)
+    for (const name of names) if (!next.has(name)) add(since, revision, name, null)
+    ;[since, names] = [revision, next]
+  }
+  return [...writes.values()].sort((a, b) => newestFirst(b.at, a.at))
+}
+
+export function applyChanges(
+  fields: Map<string, Uint8Array>,
+  changes: ReadonlyMap<string, Uint8Array | null>,
+): void {
+  for (const [name, value] of changes)
+    if (value === null) fields.delete(name)
+    else fields.set(name, value)
+}
+
+const newestFirst = (a: bigint, b: bigint): number => Number(b - a)
+
+function onlyFields({ revision, entries }: State): State {
+  return { revision, entries: entries.filter(({ key }) => isFieldName(key)) }
+}
