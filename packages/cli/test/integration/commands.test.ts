@@ -6,10 +6,11 @@ import { join } from 'node:path'
 import { buffer, text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { op } from '@quorate/client'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { root } from '../../../../test/harness/processes.ts'
 import { quorate as run } from '../run.ts'
 import { startDeployed } from './deployment.ts'
+import { startProxy } from './faulty-proxy.ts'
 
 const { url, dir, q } = await startDeployed(afterAll)
 
@@ -182,5 +183,18 @@ test('sets the cache lifetime, and settles writes and revisions', async () => {
   await expect(quorate('settle', '999999', '--command-timeout', '1s')).rejects.toThrow(
     'revision 999999 is not settled',
   )
-  await expect(quorate('member', 'forget', 'abc')).rejects.toThrow('no removed member has this ID')
+})
+
+test('--settle reports the member that it waits for, and succeeds without it', async () => {
+  const members = [{ name: 'm1', reached: true }, { name: 'm2' }]
+  const waits = [300_000, 0]
+  const proxy = await startProxy(url, async ({ path }) =>
+    path.endsWith('/settle') ? JSON.stringify({ members, wait_ms: waits.shift() }) : undefined,
+  )
+  onTestFinished(proxy.close)
+  const { out, err, code } = await run(['--endpoints', proxy.url, 'put', 'gate', 'on', '--settle'])
+  expect([out, code]).toEqual(['OK\n', 0])
+  expect(err).toMatch(
+    /^Not confirmed by m2\. Waiting up to \d+ s.*\nsettled revision \d+, without confirmation from m2\n$/,
+  )
 })

@@ -91,8 +91,12 @@ async function expectHealthy(url: string, names: readonly string[]): Promise<voi
   const [username, password] = ANN.split(':')
   const client = connect({ url, username, password, session: false, timeout: 60_000 })
   const { revision } = await client.put('written', String(performance.now()))
-  // This is a settled write without its final wait, which only lets caches expire.
-  await expect.poll(async () => (await client.call(Settle, { revision })).complete).toBe(true)
+  // This is a settled write that does not wait for caches and removed members to expire.
+  const missing = async () => {
+    const { members } = await client.call(Settle, { revision, timeout_ms: 500 })
+    return members.filter(({ reached, removed }) => !reached && !removed)
+  }
+  await expect.poll(missing).toEqual([])
   const { members } = await client.call(MemberList, { linearizable: true })
   expect(members.map(({ name }) => name).sort()).toEqual(names)
   for (const name of names) {

@@ -15,14 +15,10 @@ async function undo(page: Page, revision: bigint): Promise<void> {
   await page.getByRole('menuitem', { name: 'Undo' }).click()
 }
 
-/** Waits until a change has settled. The page gives up on slow members, so this checks again. */
 async function waitUntilSettled(page: Page): Promise<void> {
-  const check = async () => {
-    const again = button(page, 'Check again')
-    if (await again.isVisible()) await again.click()
-    return toastTexts(page)
-  }
-  await expect.poll(check, { timeout: 90_000 }).toContain('Settled. Every reader sees this change.')
+  await expect
+    .poll(() => toastTexts(page), { timeout: 90_000 })
+    .toContain('Settled. Every reader sees this change.')
 }
 
 /** Opens a page that uses HTTP, and passes the calls to one RPC to `handler`. */
@@ -126,23 +122,26 @@ test('filters by prefix, appends older changes, and then announces new ones', as
   expect(await page.getByRole('article').count()).toBe(25)
 })
 
-test('names a member that a change has not reached, and checks again', async () => {
+test('names the member that a change waits for, and settles without it', async () => {
   const { revision } = await q.put('down/a', '1')
   const members = [
     { ID: '1', name: 'm1', region: 'weur', reached: true },
     { ID: '2', name: 'm2', region: 'apac' },
   ]
-  let isDown = true
-  const page = await openIntercepted('changes/down/', 'settle', (route) =>
-    isDown ? route.fulfill({ json: { header: {}, members } }) : route.continue(),
-  )
+  const calls: Route[] = []
+  const page = await openIntercepted('changes/down/', 'settle', (route) => calls.push(route))
+  const nextCall = () => vi.waitUntil(() => calls.shift(), { timeout: 60_000 })
   await undo(page, revision)
   await button(page, 'Undo').click()
-  await page.getByText('committed, but not settled. It has not reached m2 (Asia-Pacific)').waitFor()
+  await (await nextCall()).fulfill({ status: 403, json: { code: 7, message: 'denied' } })
+  await page.getByText('The change is committed, but not settled.').waitFor()
+  await button(page, 'Check again').click()
+  await (await nextCall()).fulfill({ json: { header: {}, members, wait_ms: 300_000 } })
+  await page.getByText('Waiting for m2. Older data expires there within 300 s').waitFor()
   expect(await axeViolations(page)).toEqual([])
-  isDown = false
-  await waitUntilSettled(page)
-  expect(await toastTexts(page)).toContain('Reached every region')
+  await (await nextCall()).fulfill({ json: { header: {}, members, wait_ms: 0 } })
+  await page.getByText('Settled without m2.').waitFor()
+  expect(await toastTexts(page)).toContain('m2: not reached')
 })
 
 test('does not report a change as settled when only an earlier one has settled', async () => {
