@@ -1,7 +1,7 @@
 /**
  * Measures a cluster's billable usage in simulated time: requests, rows, and time spent awake. It
  * runs the real member code for three members that are 80 ms apart. Like the platform, it evicts a
- * member after ten idle seconds.
+ * member after ten idle seconds, and bills a sleeping member while it waits for a peer.
  */
 
 import { GB, MESSAGES_PER_REQUEST, PRICES as PER_MILLION } from '../src/base/billing.ts'
@@ -9,6 +9,7 @@ import { WATCH_PROGRESS_MS } from '../src/limits.ts'
 import { requireOk } from '../test/harness/call-errors.ts'
 import { Cluster } from '../test/harness/cluster.ts'
 import type { ClusterMember, PendingResponse } from '../test/harness/member.ts'
+import type { SimNode } from '../test/harness/node.ts'
 import type { ICall } from '../test/harness/sim-member.ts'
 import type { FakeSocket } from '../test/harness/sockets.ts'
 
@@ -67,14 +68,17 @@ export class Bill {
   readonly #sockets: FakeSocket[] = []
   /** Calls whose responses have not been checked yet. */
   #pending: PendingResponse[] = []
-  readonly #idleSince = new Map<ClusterMember, number>()
+  readonly #idleSince = new Map<SimNode, number>()
   readonly #incarnations = new Map<ClusterMember, Incarnation>()
   #awakeMs = 0
   #wakes = 0
+  /** The time that sleeping members have waited for a peer's response. */
+  #waitingMs = 0
 
   constructor(watchProgressMs = WATCH_PROGRESS_MS) {
     this.cluster = new Cluster({ seed: SEED, latencyMs: LATENCY_MS, config: { watchProgressMs } })
     this.cluster.disableLateAlarms()
+    this.#meterPeerRequests()
     this.#evictIdle()
     this.cluster.run(SETTLE_MS)
   }
@@ -83,6 +87,7 @@ export class Bill {
   at(ms: number, name: string, call: ICall): void {
     this.cluster.loop.after(ms, () => {
       this.#calls++
+      this.#idleSince.delete(this.cluster.member(name).node)
       this.#pending.push(this.cluster.member(name).send(call))
     })
   }
@@ -136,7 +141,7 @@ export class Bill {
         (net.streamMessages + this.#messages) / MESSAGES_PER_REQUEST,
       rowWritten: rowsWritten + alarmsSet,
       rowRead: sum(({ disk }) => disk.rows.read),
-      gbSecond: (this.#awakeMs / 1000) * GB,
+      gbSecond: ((this.#awakeMs + this.#waitingMs) / 1000) * GB,
       wakes: this.#wakes,
     }
   }
@@ -155,17 +160,38 @@ export class Bill {
     }
   }
 
+  /** A request keeps both of its ends in memory. Concurrent requests are billed only once. */
+  #meterPeerRequests(): void {
+    const { net, loop } = this.cluster
+    const request = net.request.bind(net)
+    const billedUntil = new Map<SimNode, number>()
+    net.request = (from, to, body, timeoutMs, done) => {
+      // This clock stops while the member is awake, because that time is billed already.
+      const now = () => loop.now - (from.incarnation?.member?.awake?.().ms ?? 0)
+      const sentAt = now()
+      const target = net.nodes.get(to.object)
+      if (target !== undefined) this.#idleSince.delete(target)
+      request(from, to, body, timeoutMs, (result) => {
+        this.#idleSince.delete(from)
+        this.#waitingMs += now() - Math.max(sentAt, billedUntil.get(from) ?? 0)
+        billedUntil.set(from, now())
+        done(result)
+      })
+    }
+  }
+
   /** Evicts members that have been idle for IDLE_MS, and schedules the next check. */
   #evictIdle(): void {
     const { loop, members } = this.cluster
     this.#updateAwakeTime()
     for (const member of members) {
-      const { incarnation, timers } = member.node
+      const { node } = member
+      const { incarnation, timers } = node
       if (incarnation === null) continue
-      if (timers > 0 || incarnation.pendingCalls > 0) this.#idleSince.delete(member)
-      else if (!this.#idleSince.has(member)) this.#idleSince.set(member, loop.now)
-      else if (loop.now - (this.#idleSince.get(member) ?? 0) >= IDLE_MS) {
-        this.#idleSince.delete(member)
+      if (timers > 0 || incarnation.pendingCalls > 0) this.#idleSince.delete(node)
+      else if (!this.#idleSince.has(node)) this.#idleSince.set(node, loop.now)
+      else if (loop.now - (this.#idleSince.get(node) ?? 0) >= IDLE_MS) {
+        this.#idleSince.delete(node)
         member.evict()
       }
     }

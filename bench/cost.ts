@@ -3,7 +3,10 @@
  * sleeping cluster, in simulated time (see bill.ts). These are estimates, not real bills:
  * GB-seconds are computed from the time spent awake. The results are in docs/reference/pricing.md.
  */
-import { get, grant, keepAlive, metrics, put } from '../test/harness/requests.ts'
+import { bytes } from '../test/harness/encoding.ts'
+import { call, get, grant, keepAlive, Method, metrics, put } from '../test/harness/requests.ts'
+import type { ICall } from '../test/harness/sim-member.ts'
+import { etcd } from '../test/proto/generated/etcd.js'
 import { Bill, dollars, PRICES, type Usage } from './bill.ts'
 
 const MINUTE_MS = 60_000
@@ -14,6 +17,11 @@ const WAKE_MS = 2 * MINUTE_MS
 const WATCHERS = 100
 const LEASE = 7
 const VALUE = new Uint8Array(100)
+const RANGE = { key: bytes('k'), rangeEnd: bytes('l'), serializable: true }
+const SERIALIZABLE = call(Method.RANGE, etcd.RangeRequest, RANGE)
+const REFRESH = call(Method.RANGE, etcd.RangeRequest, { ...RANGE, quorateCache: {} })
+/** The intervals between refreshes. At 11 seconds, the members are evicted just before each one. */
+const REFRESH_INTERVALS_MS = [MINUTE_MS, 11_000, 1000, 100]
 
 interface Scenario {
   readonly name: string
@@ -139,6 +147,15 @@ const WAKES: readonly Scenario[] = [
     name: 'Serializable get',
     plan: (bill) => bill.at(0, 'm2', get('k', { serializable: true })),
   },
+  {
+    name: 'Cache refresh, with a freshness check',
+    // A member's first restart after the bootstrap writes a row, which is not a cost of the check.
+    setup: (bill) => {
+      bill.at(0, 'm2', REFRESH)
+      return WAKE_MS
+    },
+    plan: (bill) => bill.at(0, 'm2', REFRESH),
+  },
   { name: "Scraping one member's `/metrics`", plan: (bill) => bill.at(0, 'm2', metrics) },
   {
     name: 'Opening a watch WebSocket',
@@ -166,6 +183,21 @@ function measure(scenario: Scenario, ms: number): Usage {
       `${name}: expected ${expectedResponses} responses per watcher, got ${bill.responseCounts}`,
     )
   return usage
+}
+
+/** Returns what freshness checks add per month to `base` if every member serves refreshes. */
+function freshnessCost(base: Scenario, intervalMs: number): number {
+  // Higher rates take too long to simulate for an hour.
+  const ms = Math.min(HOUR_MS, 3000 * intervalMs)
+  const monthly = (read: ICall): number => {
+    const plan = (bill: Bill): void => {
+      base.plan(bill)
+      for (const { name } of bill.cluster.members)
+        every(intervalMs, ms, (at) => bill.at(at, name, read))
+    }
+    return dollars(measure({ ...base, plan }, ms), (HOURS_A_MONTH * HOUR_MS) / ms, false)
+  }
+  return monthly(REFRESH) - monthly(SERIALIZABLE)
 }
 
 const rounded = (value: number) => Math.round(value).toLocaleString('en')
@@ -221,6 +253,14 @@ for (const scenario of WAKES) {
     dollars(usage, 1e6, false).toFixed(2),
   ])
 }
+console.log('')
+const BASES = PUTS.slice(0, 2).flatMap((scenario) => [scenario, withReplica(scenario)])
+printHeader(['Freshness checks (dollars per month)', ...BASES.map(({ name }) => name)])
+for (const ms of REFRESH_INTERVALS_MS)
+  printRow([
+    `A refresh at each member every ${ms / 1000} s`,
+    ...BASES.map((base) => freshnessCost(base, ms).toFixed(2)),
+  ])
 console.log('')
 printHeader(['Unit (paid plan)', 'Dollars per million', 'Included per month'])
 for (const [metric, { each, included }] of Object.entries(PRICES)) {

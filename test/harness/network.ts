@@ -173,7 +173,7 @@ export class Network {
     }
   }
 
-  private request(
+  request(
     from: SimNode,
     to: PeerAddress,
     body: Uint8Array,
