@@ -12,6 +12,7 @@ import { checkLease, checkSleep, checkWatch } from './idle.ts'
 import { checkCommit, checkConcurrency, checkLatency, checkRoundTrips } from './latency.ts'
 import { checkPlacement } from './placement.ts'
 import { checkRestore } from './restore.ts'
+import { checkSettle } from './settle.ts'
 import { type TemporaryCluster, TemporaryClusters } from './temporary-clusters.ts'
 
 /** The checks in the order that they run. */
@@ -21,6 +22,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
   commit: checkCommit,
   latency: checkLatency,
   concurrency: checkConcurrency,
+  settle: checkSettle,
   history: checkHistory,
   restore: checkRestore,
   sleep: checkSleep,

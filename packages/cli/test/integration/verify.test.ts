@@ -81,7 +81,7 @@ test('every check passes in strict mode, and the other clusters are unchanged', 
   // A local member has no data center.
   const placement = /^unknown placement: m1 in wnam, m2 in weur, m3 in apac, replica-oc in oc/
   expect(linesOf(JSON.parse(out)), out).toEqual(matching(placement, ...others))
-  expect([code, err]).toEqual([0, expect.stringContaining('[11/11] Checking bill')])
+  expect([code, err]).toEqual([0, expect.stringContaining('[12/12] Checking bill')])
   await expect.poll(state, { timeout: 30_000 }).toEqual(before)
 }, 300_000)
 
@@ -158,6 +158,15 @@ describe.concurrent('while all alarms are late', () => {
       return queue
     })
     expect(lines).toEqual(matching(/^failed concurrency: .*the limit is/))
+  })
+
+  test('settle fails if a reader keeps its copy for too long, or is stale', async () => {
+    const change = (response: string, path: string) =>
+      path.includes('/m1/')
+        ? response.replace('"lifetime_ms":5000', '"lifetime_ms":300000')
+        : response.replace('"lifetime_ms"', '"stale":true,"lifetime_ms"')
+    const lines = await runChecks('settle', edit(/\/m[12]\/v3\/kv\/range$/, change))
+    expect(lines).toEqual(matching(/^failed settle: .*at m1 missed it, the read at m2 was stale/))
   })
 
   test('history fails if reads are stale', async () => {
