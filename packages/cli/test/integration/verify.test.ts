@@ -161,10 +161,11 @@ describe.concurrent('while all alarms are late', () => {
   })
 
   test('settle fails if a reader keeps its copy for too long, or is stale', async () => {
-    const change = (response: string, path: string) =>
-      path.includes('/m1/')
-        ? response.replace('"lifetime_ms":5000', '"lifetime_ms":300000')
-        : response.replace('"lifetime_ms"', '"stale":true,"lifetime_ms"')
+    const change = (response: string, path: string) => {
+      const body = JSON.parse(response)
+      Object.assign(body.quorate_cache, { lifetime_ms: '300000', stale: path.includes('/m2/') })
+      return JSON.stringify(body)
+    }
     const lines = await runChecks('settle', edit(/\/m[12]\/v3\/kv\/range$/, change))
     expect(lines).toEqual(matching(/^failed settle: .*at m1 missed it, the read at m2 was stale/))
   })
