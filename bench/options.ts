@@ -71,7 +71,7 @@ Benchmarks (default: all except scale):
   list       CPU time of a 67 MB range by gRPC and by HTTP, compared with etcd
   startup    CPU time to load the deployed bundle and to serve the first request
   distance   latency from each region of a multi-region cluster, alone and under load
-  config     cached reads, settled writes and read replicas in a multi-region cluster
+  config     cached reads, settled writes and read replicas, also in outages and in a large fleet
   scale      time, memory and rows for one member with a very large number of keys
   soak       64 connections that abort requests, checked for lost or duplicate writes
 

@@ -38,13 +38,17 @@ export async function startApp(name: string, replicas: readonly string[]): Promi
 /** A way to read or write the key from a region. Resolves to the key's revision. */
 export type Access = (region: string) => Promise<number>
 
-/** Returns the access that runs `action` in the application. */
+/** Returns the access that runs `action` in the application. A stale read counts as failed. */
 export function viaApp(
   app: App,
-  action: Exclude<keyof Outputs, 'coldRead' | 'activity'>,
+  action: Exclude<keyof Outputs, 'snapshot' | 'coldRead' | 'activity'>,
   input?: Input,
 ): Access {
-  return async (region) => Number([await app.call(action, region, input)].flat()[0]?.revision)
+  return async (region) => {
+    const [result] = [await app.call(action, region, input)].flat()
+    if (result?.stale) throw new Error('the read was stale')
+    return Number(result?.revision)
+  }
 }
 
 /** Returns the access that sends JSON to etcd's member in the region. */
@@ -77,6 +81,12 @@ export async function atRate(
     await sleep(1000 / perSecond)
   }
   await Promise.all(started)
+}
+
+/** Returns a function that reports whether less than `ms` has passed since this call. */
+export function during(ms: number): () => boolean {
+  const end = performance.now() + ms
+  return () => performance.now() < end
 }
 
 export function randomItem(items: readonly string[]): string {

@@ -8,7 +8,9 @@ import { REGION_HEADER } from '../../../packages/server/src/cluster/distances.ts
 import edge, {
   QuorateMember as Member,
 } from '../../../packages/server/src/cluster/latency.worker.ts'
+import { textOf } from '../../../src/base/bytes.ts'
 import type { MemberEnv } from '../../../src/durable/index.ts'
+import { VersionWriter } from '../../../src/mvcc/state/writer.ts'
 import { createQuorate, type EmbeddedBinding } from '../../../src/worker/embedded.ts'
 import { regionPoint } from '../../../src/worker/routing/proximity.ts'
 import { QuorateMember as BareObject } from '../../targets/bare.worker.ts'
@@ -19,6 +21,8 @@ import {
   type ColdRead,
   type Input,
   type Outputs,
+  POISON_KEY,
+  type Snapshot,
 } from './protocol.ts'
 
 type Env = Parameters<typeof edge.fetch>[1]
@@ -34,6 +38,15 @@ const PROBE = 'probe/'
 const MAX_MICROTASKS = 50
 /** How long to watch for background requests after a cold read, in milliseconds. */
 const BACKGROUND_MS = 1000
+
+/** A reader's reads are timed from the first one after a pause of this many milliseconds. */
+const PAUSE_MS = 4000
+
+const { put } = VersionWriter.prototype
+VersionWriter.prototype.put = function (this: VersionWriter, ...args: Parameters<typeof put>) {
+  if (textOf(args[0].key) === POISON_KEY) throw new TypeError('planted bug')
+  return put.apply(this, args)
+}
 
 /** The activity of the member that this isolate hosts. */
 const activity = { requests: 0, starts: 0 }
@@ -68,15 +81,18 @@ interface TrackedCache {
 }
 
 const caches = new Map<string, TrackedCache>()
+const readers = new Map<string, { cache: PrefixCache; firstAt: number; lastAt: number }>()
 let hasCalledCluster = false
 
 /** The application in one region. */
 class App {
   readonly #env: Env
+  readonly #ctx: ExecutionContext
   readonly #region: string
   readonly #members: DurableObjectNamespace
 
-  constructor(env: Env, region: string) {
+  constructor(env: Env, ctx: ExecutionContext, region: string) {
+    this.#ctx = ctx
     this.#env = env
     this.#region = region
     this.#members = delayedMembers(env.MEMBERS, { ...JSON.parse(env.QUORATE_RTT), caller: region })
@@ -101,13 +117,35 @@ class App {
     const reads: CachedRead[] = []
     while (reads.length < count) {
       const startedAt = performance.now()
-      const read = Promise.resolve(tracked.cache.get(KEY))
+      const read = tracked.cache.snapshot()
       const ageMs = tracked.requestedAt === null ? null : performance.now() - tracked.requestedAt
       const waited = !(await settlesWithoutIo(read))
-      const revision = Number((await read)?.revision)
-      reads.push({ revision, ms: performance.now() - startedAt, waited, ageMs })
+      const { entries, stale } = await read
+      const revision = Number(entries.get(KEY)?.revision)
+      reads.push({ revision, stale, ms: performance.now() - startedAt, waited, ageMs })
     }
     return reads
+  }
+
+  async snapshot({ reader: name = '', hasFallback, member }: Input): Promise<Snapshot> {
+    const startedAt = performance.now()
+    const options = { fallback: hasFallback ? { flag: VALUE } : undefined, onError() {} }
+    const reader = readers.get(name) ?? {
+      cache: (member ? this.#connectTo(member) : this.#connect()).cached(PREFIX, options),
+      firstAt: startedAt,
+      lastAt: startedAt,
+    }
+    readers.set(name, reader)
+    if (startedAt - reader.lastAt > PAUSE_MS) reader.firstAt = startedAt
+    reader.lastAt = startedAt
+    const read = reader.cache.snapshot().catch(() => undefined)
+    const waited = !(await settlesWithoutIo(read))
+    const snapshot = await read
+    const revision = Number(snapshot?.revision ?? 0)
+    const degraded = revision === 0 ? 'fallback' : 'stale'
+    const result = snapshot?.entries.has(KEY) ? (snapshot.stale ? degraded : 'fresh') : 'error'
+    const now = performance.now()
+    return { result, revision, waited, ms: now - startedAt, endMs: now - reader.firstAt }
   }
 
   async coldRead(input: Input): Promise<ColdRead> {
@@ -156,6 +194,12 @@ class App {
     return connect(binding, { near: { latitude, longitude } })
   }
 
+  #connectTo(member: string) {
+    const fetch = async (url: string | URL | Request, init?: RequestInit) =>
+      edge.fetch(new Request(url, init) as never, this.#env, this.#ctx)
+    return connect({ url: `http://localhost/members/${member}`, session: false, fetch })
+  }
+
   #binding(): EmbeddedBinding {
     hasCalledCluster = true
     return createQuorate({ ...this.#env, MEMBERS: this.#members }).binding
@@ -190,11 +234,12 @@ async function settlesWithoutIo(promise: Promise<unknown>): Promise<boolean> {
 
 export default {
   async fetch(request, env, ctx) {
-    const { pathname } = new URL(request.url)
-    if (!pathname.startsWith(APP_PATH)) return edge.fetch(request, env, ctx)
-    const action = pathname.slice(APP_PATH.length) as keyof Outputs
+    // A member's own port adds a prefix to the path.
+    const [, action] = request.url.split(APP_PATH) as [string, (keyof Outputs)?]
+    if (action === undefined) return edge.fetch(request, env, ctx)
     const app: { [A in keyof Outputs]: (input: Input) => Promise<Outputs[A]> } = new App(
       env,
+      ctx,
       request.headers.get(REGION_HEADER) ?? '',
     )
     try {

@@ -8,9 +8,13 @@ import { findEtcd } from '../../targets/etcd.ts'
 import type { Target } from '../../targets/target.ts'
 import { startDistantEtcd } from '../distance/subjects.ts'
 import { REPLICAS, startApp, VOTERS } from './app.ts'
+import { largeFleet } from './large-fleet.ts'
 import { latencies, settledWrites } from './latencies.ts'
+import { lostMembers } from './lost-members.ts'
 import { missedWrites } from './missed-writes.ts'
+import { outages } from './outages.ts'
 import { cachedReads, coldReads } from './reads.ts'
+import { refreshes } from './refreshes.ts'
 
 export async function config(_: Options, log: (text: string) => void): Promise<BenchmarkResult> {
   const targets: Target[] = []
@@ -18,27 +22,39 @@ export async function config(_: Options, log: (text: string) => void): Promise<B
     targets.push(target)
     return target
   }
+  const stopAll = async (): Promise<void> => {
+    for (const target of targets.splice(0).reverse()) await target.stop()
+  }
   const results: BenchmarkResult[] = []
+  const run = async (name: string, step: () => Promise<BenchmarkResult>): Promise<void> => {
+    log(`config: ${name}`)
+    results.push(await step().catch((error) => failed(name, error)))
+  }
   try {
     const voters = track(await startApp('3 voters', []))
     const replicated = track(await startApp(`with ${REPLICAS.length} replicas`, REPLICAS))
     const binary = findEtcd()?.binary
     const etcd = binary === undefined ? null : track(await startDistantEtcd(binary, VOTERS))
     // The order matters: cold reads restart every process, and the last step changes the lifetime.
-    const steps = {
-      'reads and writes': () => latencies(voters, replicated, etcd),
-      'settled writes': () => settledWrites([voters, replicated]),
-      'cached reads': () => cachedReads(voters),
-      'cold reads': () => coldReads([voters, replicated]),
-      'missed writes': () => missedWrites(replicated, voters, etcd),
-    }
-    for (const [name, step] of Object.entries(steps)) {
-      log(`config: ${name}`)
-      results.push(await step().catch((error) => failed(name, error)))
-    }
+    await run('reads and writes', () => latencies(voters, replicated, etcd))
+    await run('settled writes', () => settledWrites([voters, replicated]))
+    await run('refreshes', () => refreshes(voters))
+    await run('cached reads', () => cachedReads(voters))
+    await run('cold reads', () => coldReads([voters, replicated]))
+    await run('missed writes', () => missedWrites(replicated, voters, etcd))
+    await stopAll()
+    // These steps mostly wait, so they run together, on clusters of their own.
+    const start = async (name: string) => track(await startApp(name, ['oc']))
+    const failing = await start('outages')
+    const losing = [await start('lost voter'), await start('lost replica')]
+    await Promise.all([
+      run('outages', () => outages(failing)),
+      run('lost members', () => lostMembers(losing)),
+    ])
   } finally {
-    for (const target of targets.reverse()) await target.stop()
+    await stopAll()
   }
+  await run('large fleet', largeFleet)
   return {
     name: 'config',
     tables: results.flatMap(({ tables }) => tables),

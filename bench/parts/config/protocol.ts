@@ -11,11 +11,18 @@ export interface Input {
   readonly count?: number
   /** `coldRead` and `activity`: the names of the members to observe. */
   readonly members?: readonly string[]
+  /** `snapshot`: the name of the reader. Each isolate creates a client for it at its first read. */
+  readonly reader?: string
+  /** `snapshot`: whether a new reader has a fallback. */
+  readonly hasFallback?: boolean
+  /** `snapshot`: the only member that a new reader calls. */
+  readonly member?: string
 }
 
 export interface Versioned {
   /** The revision that was written, or the revision of the value that was read. */
   readonly revision: number
+  readonly stale?: boolean
 }
 
 export interface CachedRead extends Versioned {
@@ -25,6 +32,18 @@ export interface CachedRead extends Versioned {
   /** An upper bound on the copy's age at the read, in milliseconds, or null without a copy. */
   readonly ageMs: number | null
 }
+
+export interface Snapshot extends Versioned {
+  readonly result: 'fresh' | 'stale' | 'fallback' | 'error'
+  /** Whether the read waited for any I/O or timer. */
+  readonly waited: boolean
+  readonly ms: number
+  /** The time from the reader's first read after a pause until this one ended, in milliseconds. */
+  readonly endMs: number
+}
+
+/** A put of this key fails on every member, which puts the cluster into safe mode. */
+export const POISON_KEY = 'poison'
 
 /** What a member has done since its process started. */
 export interface Activity {
@@ -48,6 +67,7 @@ export interface Outputs {
   readonly linearizable: Versioned
   readonly serializable: Versioned
   readonly cached: readonly CachedRead[]
+  readonly snapshot: Snapshot
   readonly coldRead: ColdRead
   readonly activity: readonly Activity[]
   /** A write to the single Durable Object. */

@@ -5,7 +5,7 @@ import { DEFAULT_CACHE_LIFETIME_MS } from '../../../src/limits.ts'
 import { injectFault } from '../../../test/harness/strict.ts'
 import { type BenchmarkResult, count } from '../../report.ts'
 import { EVICTION_MS, timed } from '../distance/workloads.ts'
-import { type App, atRate, latencyText, randomItem, VOTERS } from './app.ts'
+import { type App, atRate, during, latencyText, randomItem, VOTERS } from './app.ts'
 import type { CachedRead, ColdRead } from './protocol.ts'
 
 const READS = 10_000
@@ -49,10 +49,6 @@ export async function cachedReads(app: App): Promise<BenchmarkResult> {
       const samples = reads.every(isValid) ? valid : invalid
       samples.requestMs.push(ms)
     })
-  const during = (ms: number) => {
-    const end = performance.now() + ms
-    return () => performance.now() < end
-  }
   const hasTime = during(60_000)
   await read(() => normal.reads.length < READS && hasTime(), normal, unfilled)
   for (let i = 0; i < MAX_OUTAGES && outage.reads.length < READS; i++) {
@@ -100,7 +96,7 @@ export async function coldReads(apps: readonly App[]): Promise<BenchmarkResult> 
   const rows = []
   for (const app of apps) rows.push(await measureCold(app))
   const all = rows.flatMap(({ reads }) => reads)
-  const most = (reads: readonly ColdSample[], field: 'nearest' | 'others' | 'woken') =>
+  const most = (reads: readonly ColdSample[], field: 'nearest' | 'others' | 'loaded') =>
     Math.max(...reads.map((read) => read[field]))
   return {
     name: 'cold reads',
@@ -108,29 +104,27 @@ export async function coldReads(apps: readonly App[]): Promise<BenchmarkResult> 
       {
         title:
           'First cached read of a new isolate, after the cluster went to sleep: embedded binding',
-        head: ['next to', 'reads', 'p50 / p99 ms', 'requests: nearest', 'others', 'others woken'],
+        head: ['next to', 'reads', 'p50 / p99 ms', 'requests: nearest', 'others', 'others loaded'],
         rows: rows.map(({ name, reads }) => [
           name,
           count(reads.length),
           latencyText(reads.map(({ ms }) => ms)),
-          ...(['nearest', 'others', 'woken'] as const).map((field) => count(most(reads, field))),
+          ...(['nearest', 'others', 'loaded'] as const).map((field) => count(most(reads, field))),
         ]),
-        notes: [
-          "Timed in the Worker, including the member's cold start. Counts are the highest of any read.",
-        ],
+        notes: ['Timed in the Worker, including cold starts. Counts are the highest of any read.'],
       },
     ],
     verdicts: [
       {
-        what: 'cold read: requests to members',
-        value: Math.max(...all.map(({ nearest, others }) => nearest + others)),
+        what: 'cold read: requests to the nearest member',
+        value: most(all, 'nearest'),
         wanted: 1,
         atLeast: false,
       },
       {
-        what: 'cold read: other members woken',
-        value: most(all, 'woken'),
-        wanted: 0,
+        what: 'cold read: requests to other members, for the freshness check',
+        value: most(all, 'others'),
+        wanted: VOTERS.length,
         atLeast: false,
       },
     ],
@@ -147,7 +141,7 @@ interface ColdSample {
   /** The requests that all other members received. */
   readonly others: number
   /** The number of other members that were loaded or received a request. */
-  readonly woken: number
+  readonly loaded: number
 }
 
 /** Reads next to the replicas if there are any, and otherwise next to the voters. */
@@ -172,7 +166,7 @@ function summarize({ ms, wasCold, activity }: ColdRead, at: number): ColdSample 
     wasCold,
     nearest: activity[at]?.requests ?? 0,
     others: others.reduce((sum, { requests }) => sum + requests, 0),
-    woken: others.filter(({ requests, starts }) => requests + starts > 0).length,
+    loaded: others.filter(({ requests, starts }) => requests + starts > 0).length,
   }
 }
 
