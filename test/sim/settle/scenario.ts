@@ -16,6 +16,7 @@ import {
   Range,
   SetCacheLifetime,
 } from '../../../packages/client/src/rpc.ts'
+import { Role } from '../../../src/raft/index.ts'
 import { regionPoint } from '../../../src/worker/routing/proximity.ts'
 import { bytes, text } from '../../harness/encoding.ts'
 import { FaultCounts, violated } from '../../harness/faults.ts'
@@ -23,6 +24,7 @@ import { Loop } from '../../harness/loop.ts'
 import { Network } from '../../harness/network.ts'
 import type { SimNode } from '../../harness/node.ts'
 import { Prng } from '../../harness/prng.ts'
+import { put } from '../../harness/requests.ts'
 import { Trace } from '../../harness/trace.ts'
 import { Chaos } from '../chaos.ts'
 import type { IsolateWorld } from '../deployment/isolate.ts'
@@ -103,6 +105,7 @@ class Scenario {
   successes = 0
   private readonly world: ObjectsWorld
   private readonly prng: Prng
+  private readonly latencyMs: number
   private readonly time: VirtualTime
   private readonly isolateWorld: IsolateWorld
   private readonly chaos: Chaos
@@ -122,7 +125,8 @@ class Scenario {
     const { seed, loop, net, faults, limits } = world
     this.world = world
     this.prng = new Prng(seed, 'course')
-    net.latencyMs = this.prng.pick([1, 1, 5, 40])
+    this.latencyMs = this.prng.pick([1, 1, 5, 40])
+    net.latencyMs = this.latencyMs
     const time = new VirtualTime(loop)
     this.time = time
     const freshness = new FreshnessChecker(loop, faults)
@@ -194,6 +198,7 @@ class Scenario {
     this.repeat(prng.pick([5, 200]), async () =>
       this.freshness.probe(prng.pick(this.objects.nodes)),
     )
+    this.repeat(prng.pick([5000, 60_000]), async () => this.cutOffDuringCheck())
     chaos.start()
     await time.run((seconds || prng.pick([20, 30])) * 1000)
     chaos.heal()
@@ -232,6 +237,32 @@ class Scenario {
     const { prng } = this
     if (prng.chance(0.4)) this.freshness.stepBack(node, prng.float())
     else node.jump(prng.pick([50, 1000, 10_000, -LARGE_STEP_MS]))
+  }
+
+  /**
+   * Delays the responses to a member's check, and makes it miss a write in the meantime. It is then
+   * cut off completely, and read from just before the check expires.
+   */
+  private cutOffDuringCheck(): void {
+    const { loop, limits, net } = this.world
+    const { nodes } = this.objects
+    const leader = nodes.find((n) => n.incarnation?.member?.inspect().role === Role.Leader)
+    const node = this.prng.pick(nodes)
+    if (leader === undefined || leader === node) return
+    const name = node.object.split(/[/.]/)[1] ?? ''
+    node.jump(limits.freshMs)
+    loop.after(0.5 * this.latencyMs, () => {
+      net.latencyMs = limits.freshMs / 20
+    })
+    loop.after(2 * this.latencyMs, () => {
+      net.latencyMs = this.latencyMs
+      this.cutOff(name, [leader])
+      leader.call([{ ...put('missed'), requestId: this.prng.bytes(16) }], () => {})
+    })
+    this.freshness.probe(node, () => {
+      this.cutOff(name)
+      loop.after((limits.freshMs - 3) / node.clockRate, () => this.freshness.probe(node))
+    })
   }
 
   /** Reports whether every member is up to date, using only calls that do not wake the cluster. */
@@ -398,12 +429,13 @@ class Scenario {
   }
 
   /** Partitions a member, often for longer than it stays fresh. Apps can still reach it. */
-  private cutOff(name: string): void {
+  private cutOff(name: string, from = this.objects.nodes): void {
     const { net, loop, limits } = this.world
-    const objects = this.objects.nodes.map(({ object }) => object)
-    const links = objects
-      .filter((object) => object.split(/[/.]/)[1] === name)
-      .flatMap((own) => objects.flatMap((other) => [`${own}>${other}`, `${other}>${own}`]))
+    const links = this.objects.nodes
+      .filter(({ object }) => object.split(/[/.]/)[1] === name)
+      .flatMap(({ object: own }) =>
+        from.flatMap(({ object }) => [`${own}>${object}`, `${object}>${own}`]),
+      )
     for (const link of links) net.blocked.add(link)
     loop.after(3 * (this.lifetimeMs + this.prng.float() * limits.freshMs), () => {
       for (const link of links) net.blocked.delete(link)
