@@ -17,8 +17,7 @@ const REJECTIONS =
 export function isRejection({ code, reason, message }: QuorateError): boolean {
   // A proxy can send any status and any JSON. Quorate sends a reason, and etcd prefixes its texts.
   const isFromCluster = reason !== undefined || /^(etcdserver|auth|quorate): /.test(message)
-  // The last case is a client that is locked out after too many wrong passwords or tokens.
-  return isFromCluster && (REJECTIONS.test(code) || reason === 'tooManyAttempts')
+  return isFromCluster && REJECTIONS.test(code)
 }
 
 export type ErrorHandler = (error: QuorateError) => unknown

@@ -431,6 +431,13 @@ describe('an outage', () => {
     expect(await reader({ fallback }).read()).toBe('stale bundled')
   })
 
+  test('a lockout is an outage, because other callers or an outage can cause it', async () => {
+    const body = { code: 8, message: 'quorate: too many authentication attempts: retry later' }
+    const init = { status: 429, headers: { 'quorate-reason': 'tooManyAttempts' } }
+    const { readAt } = await outage({}, async () => Response.json(body, init))
+    expect(await readAt(10_000)).toBe('stale on')
+  })
+
   test('a denied permission is an error until a fresh response, whatever follows', async () => {
     const { server, readAt } = await outage({ fallback }, denied)
     expect(await readAt(5000)).toBe('on')
