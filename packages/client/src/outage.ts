@@ -6,8 +6,8 @@ import { stopwatch } from './time.ts'
 
 /** The longest that a read waits if it has a stale value to return, in milliseconds. */
 export const MAX_WAIT_MS = 2000
-/** After this many milliseconds without news of an outage, reads try again before they fail. */
-const FORGET_MS = 120_000
+/** After this many milliseconds without a failed refresh or read, an outage may well be over. */
+const QUIET_MS = 8000
 
 /** The codes with which a cluster rejects a caller or its request, rather than failing. */
 const REJECTIONS =
@@ -38,7 +38,7 @@ export class Outage {
   error: QuorateError | undefined
   /** The handlers that have been called for this outage. */
   reported = new WeakSet<ErrorHandler>()
-  /** Whether a refresh has failed, or has taken `MAX_WAIT_MS`. */
+  /** Whether a refresh has failed, or has taken `MAX_WAIT_MS`, since the last response. */
   #isDown = false
   /** The longest that a read has waited in vain, in milliseconds. */
   #futileMs = -1
@@ -61,23 +61,35 @@ export class Outage {
     this.#sinceFailure = stopwatch()
   }
 
-  /** Records a response that took `ms`. If responses are slow, the outage has not ended. */
+  /** Records a read that got no valid copy. After a failure, it counts as the outage's one wait. */
+  onGiveUp(): void {
+    if (this.#isDown) this.#futileMs = Math.max(this.#futileMs, MAX_WAIT_MS)
+    this.#sinceFailure = stopwatch()
+  }
+
+  /** Records a response that took `ms`. After a slow one, a short wait would still be in vain. */
   onResponse(ms: number): void {
+    const isPrompt = ms < MAX_WAIT_MS
     this.error = undefined
-    this.#futileMs = -1
-    this.#isDown = ms >= MAX_WAIT_MS
-    if (!this.#isDown) this.reported = new WeakSet()
+    this.#isDown = false
+    this.#futileMs = isPrompt ? -1 : Math.min(this.#futileMs, MAX_WAIT_MS)
+    if (isPrompt) this.reported = new WeakSet()
   }
 
   /**
-   * Reports whether a read should wait for up to `ms`. `hasResult` is true if the read has
-   * something to return without a response. `writeId` is the client's latest successful write to
-   * its keys.
+   * Returns how long a read should wait in milliseconds, or undefined if it should not. `hasResult`
+   * is true if the read has something to return without a response. `writeId` is the client's
+   * latest successful write to its keys.
    */
-  isWorthWaiting(ms: number, hasResult: boolean, writeId: number): boolean {
-    if (writeId > this.#writeId) return true
-    if (hasResult) return !this.#isDown && ms > this.#futileMs
-    return ms > this.#futileMs || this.#sinceFailure() >= FORGET_MS
+  waitLimit(timeout: number, hasResult: boolean, writeId: number): number | undefined {
+    const briefMs = Math.min(timeout, MAX_WAIT_MS)
+    const ms = hasResult ? briefMs : timeout
+    if (writeId > this.#writeId) return ms
+    const isQuiet = this.#sinceFailure() >= QUIET_MS
+    if (hasResult) return ms > this.#futileMs && (!this.#isDown || isQuiet) ? ms : undefined
+    if (ms > this.#futileMs) return ms
+    // The read would otherwise fail without having tried a cluster that may be back.
+    return isQuiet ? briefMs : undefined
   }
 }
 

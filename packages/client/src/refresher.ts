@@ -87,6 +87,7 @@ export class Refresher {
     }
     const renewed = await this.#waitForRenewal(write, timeout, signal)
     if (renewed !== undefined) return snapshotOf(renewed)
+    this.#outage.onGiveUp()
     const last = holder.rejection ? undefined : this.#lastKnown
     const error = holder.rejection ?? this.#outageError(last !== undefined)
     this.#report(error)
@@ -127,8 +128,8 @@ export class Refresher {
       const content = this.#renewedId > earlierId ? holder.content : holder.validContent(write.id)
       if (content !== undefined) return content
       const hasResult = (holder.rejection ?? this.#lastKnown) !== undefined
-      const limit = hasResult ? Math.min(timeout, MAX_WAIT_MS) : timeout
-      const canWait = this.#outage.isWorthWaiting(limit, hasResult, knownWriteId)
+      const limit = this.#outage.waitLimit(timeout, hasResult, knownWriteId)
+      const canWait = limit !== undefined
       let last = this.#refresh
       const isTooOld = last.running && last.id === earlierId && last.age() >= holder.lifetime
       if (this.#canStart || last.writeId < write.id || (canWait && isTooOld))
@@ -136,8 +137,8 @@ export class Refresher {
       if (!canWait && !(holder.isLookingUp && last.age() < LOOKUP_MS)) return undefined
       if (last.error && (hasResult || !last.error.retryable)) return undefined
       if (holder.rejection && !last.running) return undefined
-      const left = limit - waited()
-      if (left <= 0) return void this.#outage.onTimeout(write.id, limit)
+      const left = (limit ?? timeout) - waited()
+      if (left <= 0) return void this.#outage.onTimeout(write.id, limit ?? 0)
       // In a Worker, a request must not await a promise of another request, so it polls.
       const running = isWorker && last !== own ? undefined : last.running
       const pollMs = Math.min(left, MAX_POLL_MS, MIN_POLL_MS + waited() / 8)

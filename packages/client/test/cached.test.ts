@@ -376,7 +376,7 @@ describe('an outage', () => {
     expect(await reader({}, q).read()).toBe('on')
   })
 
-  test('a reader without a copy waits for recovery, and forgets an old outage', async () => {
+  test('a reader without a copy waits for recovery', async () => {
     const server = Object.assign(cluster('on'), {
       fault: connectionRefused as () => undefined | Promise<never>,
     })
@@ -386,6 +386,37 @@ describe('an outage', () => {
     setTimeout(() => Object.assign(server, { fault: () => undefined, latency: 10 }), 3000)
     expect(await early.read()).toMatch(/^on after [34]\d{3}$/)
     expect(await late.readAt(200_000)).toBe('on after 10')
+  })
+
+  test('a quiet reader that fails closed tries briefly before it throws', async () => {
+    const { server, readAt } = await outage({ maxStale: 10_000 })
+    expect(await readAt(10_000)).toBe('DEADLINE_EXCEEDED after 15000')
+    for (let ms = 26_000; ms < 200_000; ms += 1000)
+      expect(await readAt(ms)).toBe('DEADLINE_EXCEEDED')
+    expect(await readAt(240_000)).toBe('DEADLINE_EXCEEDED after 2000')
+    Object.assign(server, { fault: () => undefined, latency: 10 })
+    expect(await readAt(270_000)).toBe('on after 10')
+  })
+
+  test('a failure that no read has noticed does not make a much later read stale', async () => {
+    const { server, readAt } = await outage({}, connectionRefused)
+    expect(await readAt(5000)).toBe('on')
+    Object.assign(server, { fault: () => undefined, latency: 10 })
+    expect(await readAt(20_000)).toBe('on after 10')
+  })
+
+  test('a slow cold start does not make the next read stale', async () => {
+    const server = Object.assign(cluster('on'), { latency: 2500, lifetime: 5000 })
+    const { readAt } = reader()
+    expect(await readAt(0)).toBe('on after 2500')
+    server.latency = 10
+    expect(await readAt(6000)).toBe('on after 10')
+  })
+
+  test('errors that are slow to arrive delay a quiet reader once', async () => {
+    const { readAt } = await outage({}, () => delay(500).then(connectionRefused))
+    expect(await readAt(20_000)).toBe('stale on after 1000')
+    expect(await readAt(60_000)).toBe('stale on')
   })
 
   test('the fallback applies only until there is a copy', async () => {
