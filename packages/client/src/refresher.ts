@@ -132,7 +132,9 @@ export class Refresher {
       const canWait = limit !== undefined
       let last = this.#refresh
       const isTooOld = last.running && last.id === earlierId && last.age() >= holder.lifetime
-      if (this.#canStart || last.writeId < write.id || (canWait && isTooOld))
+      // If another isolate has the turn, the backoff could miss its result and end in a stale read.
+      const shouldLook = hasResult && !last.running && !last.error && last.age() >= FIRST_RETRY_MS
+      if (this.#canStart || last.writeId < write.id || (canWait && (isTooOld || shouldLook)))
         last = own = this.#start(timeout)
       if (!canWait && !(holder.isLookingUp && last.age() < LOOKUP_MS)) return undefined
       if (last.error && (hasResult || !last.error.retryable)) return undefined

@@ -653,6 +653,16 @@ describe('the shared cache', () => {
     expect(await sharing({ fallback }).read()).toBe('on after 1000')
   })
 
+  test('a read that waits for another isolate’s slow call gets its result in time', async () => {
+    sharedCache()
+    vi.spyOn(crypto.subtle, 'digest').mockResolvedValue(new ArrayBuffer(1))
+    vi.spyOn(Math, 'random').mockReturnValue(0.5)
+    const server = Object.assign(cluster('on'), { latency: 1100 })
+    void sharing().flags.getAll()
+    expect(await sharing({ fallback }).readAt(10)).toMatch(/^on after 1\d{3}$/)
+    expect(server.calls).toHaveLength(1)
+  })
+
   test('a stale response is shared, but not as fresh', async () => {
     sharedCache()
     const server = Object.assign(cluster('on'), { isStale: true })
