@@ -135,8 +135,8 @@ export function serverError(
 }
 
 /** Returns the error for a response with status 200 that lacks what a cluster always sends. */
-export function foreignResponseError(): QuorateError {
-  return new QuorateError('UNKNOWN', 'the response did not come from the cluster')
+export function foreignResponseError(outcome: ErrorOutcome = 'not done'): QuorateError {
+  return new QuorateError('UNKNOWN', 'the response did not come from the cluster', { outcome })
 }
 
 /** Reports whether the cluster returned `error` in order to reduce its load. */

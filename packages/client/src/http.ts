@@ -1,6 +1,13 @@
 /** The HTTP transport. It uses etcd's JSON gateway, which both Quorate and etcd serve. */
 
-import { describe, type ErrorOutcome, isLoadShedding, QuorateError, toError } from './errors.ts'
+import {
+  describe,
+  type ErrorOutcome,
+  foreignResponseError,
+  isLoadShedding,
+  QuorateError,
+  toError,
+} from './errors.ts'
 import {
   errorFromBody,
   findGatewayError,
@@ -24,6 +31,9 @@ const NEVER_SENT =
  * apply it.
  */
 const AMBIGUOUS_CODES = /^(CANCELLED|DEADLINE_EXCEEDED|INTERNAL|UNAVAILABLE|DATA_LOSS)$/
+
+/** The calls whose responses always have a header. etcd omits it from some others. */
+const HAS_HEADER = /^(kv|lease|history|rollback)/
 
 export class HTTPTransport implements Transport {
   readonly #root: string
@@ -60,8 +70,14 @@ export class HTTPTransport implements Transport {
       throw toError(cause, rpc.writes && !NEVER_SENT.test(describe(cause)) ? 'unknown' : 'not done')
     }
     const body = parseBody(text)
-    if (response.ok && body !== undefined && body.error === undefined)
-      return fromJSON(rpc.response, body.result ?? body)
+    if (response.ok && body !== undefined && body?.error === undefined) {
+      const message = body?.result ?? body
+      // Any JSON from a proxy would otherwise look like a missing key or a successful write.
+      const { cluster_id, revision } = Object(Object(message).header)
+      if (cluster_id || revision || (message && !HAS_HEADER.test(rpc.path)))
+        return fromJSON(rpc.response, message)
+      throw foreignResponseError(rpc.writes && 'unknown')
+    }
     const error = errorFromBody(body, response)
     if (!rpc.writes) throw error
     throw this.#withOutcome(error, body, response.headers.get('quorate-outcome'))

@@ -2,7 +2,7 @@
 import type { Caller, LastWrite } from './caller.ts'
 import { invalid } from './check.ts'
 import { type Entry, toEntry } from './entry.ts'
-import { describe, foreignResponseError, type QuorateError } from './errors.ts'
+import { describe, type QuorateError } from './errors.ts'
 import type { RangeResponse } from './generated/messages.ts'
 import { decodeItem } from './internal/items.ts'
 import { type Bytes, compareBytes, KeySpace, toBytes } from './keys.ts'
@@ -155,8 +155,6 @@ export async function readCopy(
   const read = async (serializable: boolean, ms: number): Promise<Copy> => {
     const request = { ...space.range({ prefix }), serializable, quorate_cache }
     const response = await caller.call(Range, request, { timeout: ms, isRefresh: true })
-    // Otherwise, any JSON that a proxy returns with status 200 would look like an empty prefix.
-    if (!response.header?.revision) throw foreignResponseError()
     const status = response.quorate_cache
     return {
       content: contentOf(space, response, status?.unchanged ? base : undefined),

@@ -288,7 +288,8 @@ test('an undefined setting counts as absent, and objects may come from another r
 })
 
 test('json() names the key whose value is not JSON', async () => {
-  const fetch = async () => Response.json({ kvs: [{ key: btoa('limits'), value: btoa('{') }] })
+  const kvs = [{ key: btoa('limits'), value: btoa('{') }]
+  const fetch = async () => Response.json({ header: { revision: '1' }, kvs })
   const reading = connect({ url, fetch, session: false }).get('limits').json()
   await expect(reading).rejects.toThrow(SyntaxError)
   await expect(reading).rejects.toThrow('key "limits"')

@@ -18,6 +18,8 @@ import {
 
 useVirtualTime()
 
+const header = { revision: '1' }
+
 test('does not retry after a third of the timeout if the response has started to arrive', async () => {
   let requestCount = 0
   const fetch = async (): Promise<Response> => {
@@ -25,7 +27,7 @@ test('does not retry after a third of the timeout if the response has started to
     const body = new ReadableStream({
       async pull(controller) {
         await delay(600)
-        controller.enqueue(Buffer.from('{"count":"7"}'))
+        controller.enqueue(Buffer.from(JSON.stringify({ header, count: 7 })))
         controller.close()
       },
     })
@@ -145,7 +147,8 @@ test('a write has an unknown outcome if a proxy responds instead of Quorate', as
 })
 
 test('falls back to HTTP if a WebSocket neither opens nor fails', async () => {
-  const fetch = async () => Response.json({ count: 7 }, { headers: { 'quorate-version': '1' } })
+  const init = { headers: { 'quorate-version': '1' } }
+  const fetch = async () => Response.json({ header, count: 7 }, init)
   const Silent = class extends EventTarget {
     close() {}
   } as unknown as typeof WebSocket
@@ -222,13 +225,23 @@ test('a cached read can have a longer timeout than the client’s default', asyn
   expect(await read).toEqual([])
 })
 
+test.each(['{}', 'null', '{"header":{"title":"Sign in"}}'])(
+  'a proxy’s %s with status 200 is neither data nor a successful write',
+  async (body) => {
+    const q = connect({ url: 'http://etcd.test', fetch: async () => new Response(body) })
+    await expect(q.get('a')).rejects.toMatchObject({ code: 'UNKNOWN', outcome: 'not done' })
+    for (const write of [() => q.put('a', '1'), () => q.lease(9)])
+      await expect(write()).rejects.toMatchObject({ code: 'UNKNOWN', outcome: 'unknown' })
+  },
+)
+
 test('the next call retries a token provider that threw', async () => {
   const token = vi
     .fn(() => 'good')
     .mockImplementationOnce(() => {
       throw new TypeError('no such file')
     })
-  const fetch = async () => Response.json({ count: 7 })
+  const fetch = async () => Response.json({ header, count: 7 })
   const q = connect({ url: 'http://etcd.test', timeout: 0, session: false, fetch, token })
   await expect(q.count({ prefix: '' })).rejects.toThrow('no such file')
   expect(await q.count({ prefix: '' })).toBe(7)
@@ -236,7 +249,7 @@ test('the next call retries a token provider that threw', async () => {
 
 test('the next call retries a token provider that hung', async () => {
   const token = vi.fn(async () => 'good').mockReturnValueOnce(new Promise(() => {}))
-  const fetch = async () => Response.json({ count: 7 })
+  const fetch = async () => Response.json({ header, count: 7 })
   const q = connect({ url: 'http://etcd.test', session: false, fetch, token })
   const onEnd = vi.fn()
   q.count({ prefix: '' }).catch(onEnd)
@@ -249,7 +262,7 @@ test('authentication fails over from a silent endpoint to the next', async () =>
   const fetch = async (url: string): Promise<Response> =>
     url.startsWith('http://silent')
       ? new Promise(() => {})
-      : Response.json({ token: 'good', count: 7 })
+      : Response.json({ header, token: 'good', count: 7 })
   const urls = ['http://silent.test', 'http://etcd.test']
   const q = connect({ urls, username: 'ann', password: 'secret', session: false, fetch })
   const count = q.count({ prefix: '' })
@@ -264,7 +277,7 @@ test.each(['read', 'write'])(
     const fetch = async (url: string): Promise<Response> => {
       if (url === 'http://next.test/version') return quorateVersion()
       sent.push(`${new URL(url).host} at ${now()}`)
-      return url.startsWith('http://silent') ? silence() : Response.json({})
+      return url.startsWith('http://silent') ? silence() : Response.json({ header })
     }
     const urls = ['http://silent.test', 'http://next.test']
     const q = connect({ urls, timeout: 9000, session: false, fetch })

@@ -5,8 +5,9 @@ import { advanceTo, connectionRefused, delay, now, silence, useVirtualTime } fro
 
 useVirtualTime()
 
-const granted = async () => Response.json({ ID: 7, TTL: 9 })
-const renewed = async () => Response.json({ result: { ID: 7, TTL: 9 } })
+const header = { revision: '1' }
+const granted = async () => Response.json({ header, ID: 7, TTL: 9 })
+const renewed = async () => Response.json({ result: { header, ID: 7, TTL: 9 } })
 
 /** Requests a lease of 9 s at time 0. Records when keepalives are sent and when it is lost. */
 function scriptedLease(keepalive: () => Promise<Response> = renewed, grant = granted) {
@@ -21,7 +22,7 @@ function scriptedLease(keepalive: () => Promise<Response> = renewed, grant = gra
     const message = 'etcdserver: requested lease not found'
     if (isRevoked) return Response.json({ code: 5, message }, { status: 404 })
     isRevoked = true
-    return Response.json({})
+    return Response.json({ header })
   }
   const q = connect({ url: 'http://etcd.test', session: false, fetch })
   const lease = q.lease(9)
@@ -75,7 +76,7 @@ test('survives an outage that ends before the last retry', async () => {
 })
 
 test('is lost at the first keepalive after another client revoked it', async () => {
-  const { lease, seen } = scriptedLease(async () => Response.json({ result: { ID: 7 } }))
+  const { lease, seen } = scriptedLease(async () => Response.json({ result: { header, ID: 7 } }))
   await advanceTo(60_000)
   expect(seen).toEqual({ keepalives: [3000], lostAt: 3000 })
   expect((await lease).lost.reason).toMatchObject({ code: 'NOT_FOUND' })

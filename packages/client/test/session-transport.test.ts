@@ -13,7 +13,7 @@ function client(options: { readonly session?: true } = {}) {
   const fetch = async (url: string) => {
     if (url.endsWith('/version')) return quorateVersion()
     server.http++
-    return Response.json({})
+    return Response.json({ header: { revision: '1' } })
   }
   const { WebSocket, sockets } = scriptedSockets((data, socket) => {
     if (data === 'ping') server.pings.push(now())
