@@ -107,7 +107,7 @@ export class QuorateError extends Error {
  *   await q.put('flags/checkout', 'off', { settle: true })
  * } catch (error) {
  *   if (!(error instanceof SettleError)) throw error
- *   console.log(`still waiting for ${error.missing.join(', ')}`)
+ *   console.warn(error.message)
  *   await q.settle(error.revision)
  * }
  * ```
