@@ -192,8 +192,9 @@ export async function simulateFleet(options: FleetOptions): Promise<FleetResult>
     fleet.hasQuorum = phase !== 'noQuorum'
     fleet.counts = fleet.newCounts()
     while (loop.now < start + phaseMs) {
+      const { steps } = loop
       loop.run(loop.now + 1)
-      await new Promise(setImmediate)
+      if (loop.steps > steps) await new Promise(setImmediate)
     }
     const { calls, degradedAt, ...counts } = fleet.counts
     const callsPerSecond = Math.round((calls * scale * 1000) / phaseMs / MEMBERS)

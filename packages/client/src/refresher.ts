@@ -18,8 +18,13 @@ import { after, pause, stopwatch, timeoutError } from './time.ts'
 /** The delay after an unsuccessful refresh doubles from the first to the last, in milliseconds. */
 const FIRST_RETRY_MS = 250
 const LAST_RETRY_MS = 4000
-/** Multiplies that delay if a member has shed the refresh. */
-const OVERLOAD_FACTOR = 4
+/**
+ * After a member has shed a refresh, the delay grows fourfold instead, and each success shrinks it
+ * by a quarter. A fleet of any size therefore settles where about one refresh in six is shed. That
+ * matters because a shed refresh is still a request to the member.
+ */
+const FIRST_SHED_MS = 2000
+const LAST_SHED_MS = 300_000
 /** How long a running refresh delays the next one, in milliseconds. */
 const RUNNING_MS = 5000
 /** Replaces RUNNING_MS once in a Worker, where a refresh dies if its request is killed. */
@@ -60,6 +65,8 @@ export class Refresher {
   #renewedId = 0
   /** The number of times that the delay has doubled since then. */
   #retries = 0
+  /** The delay after the last shed refresh, less what later successes have taken off. */
+  #shedMs = 0
   /** Whether an error has been reported since the last prompt response. */
   #isReported = false
 
@@ -179,13 +186,15 @@ export class Refresher {
       if (!isRenewed || !isNews()) return
       this.#renewedId = id
       this.#retries = this.#refresh.nextAt = 0
+      this.#shedMs *= 0.75
       this.#outage.onResponse(age())
       if (age() < MAX_WAIT_MS) this.#isReported = false
     } catch (thrown) {
       const error = toError(thrown)
       // A shared cache limits the load by itself, and must be checked often to find a new copy.
-      const factor = isOverload(error) && !this.#holder.takesTurns ? OVERLOAD_FACTOR : 1
-      refresh.nextAt = age() + delayMs * factor
+      const isShed = isOverload(error) && !this.#holder.takesTurns
+      if (isShed) this.#shedMs = Math.min(LAST_SHED_MS, Math.max(FIRST_SHED_MS, 4 * this.#shedMs))
+      refresh.nextAt = age() + (isShed ? this.#shedMs * (0.5 + Math.random()) : delayMs)
       refresh.error = error
       if (isRejection(error)) this.#outage.onResponse(age())
       else if (isNews()) this.#outage.onFailure(writeId, error)

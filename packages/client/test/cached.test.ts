@@ -509,8 +509,8 @@ describe('an outage', () => {
   })
 
   test.each([
-    ['tooManyRequests', shed('tooManyRequests'), 8],
-    ['overloaded', shed('overloaded'), 8],
+    ['tooManyRequests', shed('tooManyRequests'), 4],
+    ['overloaded', shed('overloaded'), 4],
     ['no connection', connectionRefused, 38],
     ['no response', silence, 36],
   ])('a busy reader backs off after %s', async (_, fault, maxCalls) => {
