@@ -199,14 +199,14 @@ export function parseAlarm({ key }: BucketEntry): quorate.member.IAlarm {
   return { member: fromU64(memberID), type: alarm }
 }
 
-/** Returns the flags that set the cache lifetime, or none if the file has no lifetime. */
-export function parseCacheLifetime(value: Uint8Array | undefined): quorate.member.IFlags {
-  if (value === undefined) return {}
+/** Returns the cache lifetime in milliseconds, or null if the file has none. */
+export function parseCacheLifetime(value: Uint8Array | undefined): number | null {
+  if (value === undefined) return null
   const text = new TextDecoder().decode(value)
   const ms = Number(text)
   if (!/^\d+$/.test(text) || ms > MAX_CACHE_LIFETIME_MS)
     throw new SnapshotError('invalid cache lifetime')
-  return { lifetimeVersion: 1, cacheLifetimeMs: ms, settleLifetimeMs: ms }
+  return ms
 }
 
 /** Returns the target version of a downgrade in progress, or '' if there is none. */

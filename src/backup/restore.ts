@@ -41,6 +41,8 @@ const wire = quorate.storage
 const INDEX = logIndex(1)
 
 export interface RestoreOptions {
+  /** Overrides the cache lifetime in the file. */
+  readonly cacheLifetimeMs?: number | null
   /**
    * If nonzero, the revision is increased by this amount and all earlier revisions are compacted.
    * Equivalent to etcdutl's --bump-revision with --mark-compacted.
@@ -112,6 +114,7 @@ export async function readRestoredState(
     alarms.push(parseAlarm(entry))
   }
   const cluster = await readEntries(reader, 'cluster', ['downgrade', CACHE_LIFETIME_KEY])
+  const ms = options.cacheLifetimeMs ?? parseCacheLifetime(cluster.get(CACHE_LIFETIME_KEY))
   const purged = compacted === finished
   const header = encodeSnapshotHeader({
     index: INDEX,
@@ -129,7 +132,7 @@ export async function readRestoredState(
     flags: {
       alarms,
       downgrade: parseDowngrade(cluster.get('downgrade')),
-      ...parseCacheLifetime(cluster.get(CACHE_LIFETIME_KEY)),
+      ...(ms !== null && { lifetimeVersion: 1, cacheLifetimeMs: ms, settleLifetimeMs: ms }),
     },
   }
 }

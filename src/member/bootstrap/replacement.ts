@@ -45,6 +45,7 @@ export function retirementRow(sql: Sql, replica: Replica | null): Tombstone {
     ],
     clusters: hasList ? (clusters ?? {}) : null,
     format: flags.format || identity.format || 1,
+    cacheLifetimeMs: toU64(flags.lifetimeVersion) > 0n ? flags.settleLifetimeMs : null,
     authDisabled: replica !== null && !replica.store.restoring && !replica.store.auth.enabled,
   }
   return { ...base, cluster, id, origin, addresses, remains }

@@ -1511,6 +1511,9 @@ export namespace quorate {
             /** Remains lastDecided. */
             lastDecided: number;
 
+            /** Remains cacheLifetimeMs. */
+            cacheLifetimeMs?: (number|null);
+
             /**
              * Encodes the specified Remains message. Does not implicitly {@link quorate.member.Remains.verify|verify} messages.
              * @param message Remains message or plain object to encode
@@ -1561,6 +1564,9 @@ export namespace quorate {
 
                 /** Remains lastDecided */
                 lastDecided?: (number|null);
+
+                /** Remains cacheLifetimeMs */
+                cacheLifetimeMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

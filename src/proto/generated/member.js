@@ -3440,6 +3440,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|null} [successor] Remains successor
              * @property {number|null} [lastClaimed] Remains lastClaimed
              * @property {number|null} [lastDecided] Remains lastDecided
+             * @property {number|null} [cacheLifetimeMs] Remains cacheLifetimeMs
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -3545,6 +3546,23 @@ export const quorate = $root.quorate = (() => {
             Remains.prototype.lastDecided = 0;
 
             /**
+             * Remains cacheLifetimeMs.
+             * @member {number|null|undefined} cacheLifetimeMs
+             * @memberof quorate.member.Remains
+             * @instance
+             */
+            Remains.prototype.cacheLifetimeMs = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Remains.prototype, "_cacheLifetimeMs", {
+                get: $util.oneOfGetter($oneOfFields = ["cacheLifetimeMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
              * Encodes the specified Remains message. Does not implicitly {@link quorate.member.Remains.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.Remains
@@ -3579,6 +3597,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.lastClaimed);
                 if (message.lastDecided != null && $Object.hasOwnProperty.call(message, "lastDecided") && message.lastDecided !== 0)
                     writer.uint32(/* id 9, wireType 0 =*/72).uint32(message.lastDecided);
+                if (message.cacheLifetimeMs != null && $Object.hasOwnProperty.call(message, "cacheLifetimeMs"))
+                    writer.uint32(/* id 250, wireType 0 =*/2000).uint32(message.cacheLifetimeMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3695,6 +3715,13 @@ export const quorate = $root.quorate = (() => {
                                 message.lastDecided = value;
                             else
                                 delete message.lastDecided;
+                            continue;
+                        }
+                    case 250: {
+                            if (wireType !== 0)
+                                break;
+                            message.cacheLifetimeMs = reader.uint32();
+                            message._cacheLifetimeMs = "cacheLifetimeMs";
                             continue;
                         }
                     }

@@ -135,6 +135,12 @@ export class Survey {
     return Math.max(1, ...this.#current.map(({ format }) => format))
   }
 
+  /** The longest cache lifetime that a member reports, or null if none was set. */
+  get cacheLifetimeMs(): number | null {
+    const lifetimes = this.#current.flatMap(({ cacheLifetimeMs }) => cacheLifetimeMs ?? [])
+    return lifetimes.length > 0 ? Math.max(...lifetimes) : null
+  }
+
   /** The cluster's original ID, in its wire format. */
   get origin(): Remains['origin'] {
     return [...this.#responses.values()].find((remains) => remains?.addresses)?.origin ?? 0

@@ -37,8 +37,11 @@ export interface Replacement<T> {
   readonly spec: ClusterSpec
   /** Whether to proceed without a majority of the old members, or without a list of clusters. */
   readonly force: boolean
-  /** Creates the members of the new generation. Throws the EtcdError to return to the client. */
-  create(record: ClusterRecord): Promise<T>
+  /**
+   * Creates the members of the new generation. It keeps the old one's cache lifetime, if that was
+   * set, because readers still have such copies. Throws the EtcdError to return to the client.
+   */
+  create(record: ClusterRecord, cacheLifetimeMs: number | null): Promise<T>
 }
 
 export interface Replaced<T> {
@@ -127,7 +130,7 @@ async function replace<T>(
   let created: T
   let retired: Survey
   try {
-    created = await create(record)
+    created = await create(record, old.cacheLifetimeMs)
     await waitForQuorum(successor)
     await setUpAuth(successor)
     // The upload may have taken minutes. Check again, because the next step cannot be undone.

@@ -178,8 +178,8 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
       ? { upload: await openUpload(context.request, skipHashCheck) }
       : await findBackup(backupBucket(context.env), checkBackupKey(from))
   const work = async (report: ProgressReporter): Promise<Response> => {
-    const request = { source, bump, skipHashCheck, report }
-    const create = async (pending: ClusterRecord): Promise<InitialState> => {
+    const create = async (pending: ClusterRecord, cacheLifetimeMs: number | null = null) => {
+      const request = { source, bump, skipHashCheck, report, cacheLifetimeMs }
       const account = { memory: context.memory, owner: { pool: cluster, principal: 'restore' } }
       const release = await holdMemory(account, RESTORE_MEMORY_BYTES)
       return importSnapshot(new Restore(context, pending), cluster, request).finally(release)
@@ -244,6 +244,7 @@ async function isSameSnapshot(source: Source, { sum }: InitialState): Promise<bo
 
 /** The parameters of a restore. */
 interface RestoreRequest {
+  readonly cacheLifetimeMs: number | null
   readonly source: Source
   readonly bump: number
   readonly skipHashCheck: boolean
@@ -260,9 +261,10 @@ async function importSnapshot<E>(
   name: string,
   request: RestoreRequest,
 ): Promise<InitialState> {
-  const { source, bump, skipHashCheck, report } = request
+  const { source, bump, skipHashCheck, report, cacheLifetimeMs } = request
   const options = {
     bump,
+    cacheLifetimeMs,
     storageVersion: ETCD_STORAGE_VERSION,
     now: Date.now(),
     chunkRows: RESTORE_CHUNK_ROWS,

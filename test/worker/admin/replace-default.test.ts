@@ -222,6 +222,15 @@ describe('a restore with replace=true', () => {
     },
   )
 
+  test("keeps the cache lifetime of the cluster, which readers' copies have", async () => {
+    const d = deploy()
+    await d.ok('/v3/settle/lifetime/set', { lifetime_ms: 9000 })
+    const backup = await backUp(d)
+    const { wait_ms } = await d.ok('/v3/settle/lifetime/set', { lifetime_ms: 60_000 })
+    expect(await replace(d, backup)).toMatchObject({ status: 200 })
+    expect(await d.ok('/v3/settle/lifetime/get')).toMatchObject({ lifetime_ms: 60_000, wait_ms })
+  })
+
   test('does not raise the cluster format', async () => {
     let maxFormat = 1
     const d = deploy({}, { config: () => ({ maxFormat }) })
