@@ -1,7 +1,7 @@
 /**
- * Computes what a configuration would be without its invalid writes. It reads the keys at earlier
- * revisions until it finds a valid state, and replays the later writes on top of that. A write that
- * would make the result invalid is skipped as a whole. See docs/internals/schemas.md.
+ * Computes what a configuration would be without its invalid writes. It replays the writes that the
+ * keys' revisions reveal, and skips as a whole each one that would make the result invalid. Reads
+ * at earlier revisions show what a skipped write has replaced. See docs/internals/schemas.md.
  */
 import type { ConfigIssue, ConfigSchema, Frozen } from './config-types.ts'
 import { fieldsOf, isFieldName, type StoredFields, validate } from './config-values.ts'
@@ -37,7 +37,7 @@ export type ReadAt = (revision: bigint) => Promise<readonly Entry[] | undefined>
 
 /**
  * Returns the valid configuration, or undefined if there is none. `issues` are those of `current`.
- * If no valid state can be read, the writes are replayed on the first valid one of `lastKnown`.
+ * If earlier values cannot be read, the writes are replayed on the first valid one of `lastKnown`.
  */
 export function skipInvalidWrites<Output>(
   schema: ConfigSchema<unknown, Output>,
@@ -65,22 +65,33 @@ class Repair<Output> {
   }
 
   async run(issues: readonly ConfigIssue[], lastKnown: readonly StoredFields[]) {
-    let base = await this.#findValidState(issues)
-    const start = base ? (this.#states[0] as State).revision : 0n
-    for (const fields of lastKnown) base ??= await this.#ifValid(fields)
-    if (base === undefined) return undefined
+    const empty = await this.#ifValid(new Map())
+    const base = empty ?? (await this.#findValidState(issues))
+    const start = empty ? 0n : (this.#states[0] as State).revision
+    const replayed = base && (await this.#replayFrom(base, start))
+    // A default must not stand in for a value that could not be read: it could undo a kill switch.
+    if (replayed && (replayed.isExact || !empty)) return replayed.result
+    for (const fields of lastKnown) {
+      const known = await this.#ifValid(fields)
+      if (known) return (await this.#replayFrom(known, 0n)).result
+    }
+    return undefined
+  }
+
+  /** Replays the writes after `start`, until it knows what each skipped write has replaced. */
+  async #replayFrom(base: Valid<Output>, start: bigint) {
     for (;;) {
       const writes = writesAfter(start, base.fields, this.#states)
-      const skipped: Write[] = []
+      const skipped = new Set<Write>()
       const result = await this.#replay(base, writes, skipped)
-      // A skipped write hides the earlier values of its fields, and may have deleted others.
-      const wanted = skipped.flatMap(({ after, at }) => {
-        const mayDelete = writes.some((w) => w.after < at && at < w.at)
-        return after + 1n < at ? (after + at) / 2n : mayDelete ? [after, at] : after
-      })
+      const wanted = revisionsToRead(writes, skipped).filter(
+        (revision) =>
+          revision > start && !this.#states.some((state) => state.revision === revision),
+      )
       let hasNews = false
-      for (const revision of wanted) if (revision > start) hasNews ||= await this.#read(revision)
-      if (!hasNews) return result
+      for (const revision of wanted) hasNews ||= await this.#read(revision)
+      const isExact = wanted.length === 0 && this.#validations < MAX_VALIDATIONS
+      if (!hasNews) return { result, isExact }
     }
   }
 
@@ -100,14 +111,14 @@ class Repair<Output> {
   async #replay(
     base: Valid<Output>,
     writes: readonly Write[],
-    skipped: Write[],
+    skipped: Set<Write>,
   ): Promise<Valid<Output>> {
     const fields = new Map(base.fields)
     for (const { changes } of writes) applyChanges(fields, changes)
     const result = writes.length === 0 ? base : await this.#ifValid(fields)
     if (result !== undefined) return result
     if (writes.length === 1 || this.#validations >= MAX_VALIDATIONS) {
-      skipped.push(writes[0] as Write)
+      for (const write of writes) skipped.add(write)
       return base
     }
     const half = writes.length >> 1
@@ -132,6 +143,18 @@ class Repair<Output> {
     this.#states.sort((a, b) => newestFirst(b.revision, a.revision))
     return true
   }
+}
+
+/** Returns the revisions that would show the earlier values and the deletes of skipped writes. */
+function revisionsToRead(writes: readonly Write[], skipped: ReadonlySet<Write>): bigint[] {
+  const applied = new Map<string, bigint>()
+  for (const write of writes)
+    if (!skipped.has(write)) for (const name of write.changes.keys()) applied.set(name, write.at)
+  return [...skipped].reverse().flatMap(({ after, at, changes }) => {
+    if ([...changes.keys()].every((name) => (applied.get(name) ?? 0n) > at)) return []
+    if (after + 1n < at) return (after + at) / 2n
+    return writes.some((other) => other.after < at && at < other.at) ? [after, at] : after
+  })
 }
 
 /** Guesses a revision at which an invalid state was still valid, about `step` writes earlier. */

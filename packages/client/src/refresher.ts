@@ -18,8 +18,13 @@ import { after, pause, stopwatch, timeoutError } from './time.ts'
 /** The delay after an unsuccessful refresh doubles from the first to the last, in milliseconds. */
 const FIRST_RETRY_MS = 250
 const LAST_RETRY_MS = 4000
-/** Multiplies that delay if a member has shed the refresh. */
-const OVERLOAD_FACTOR = 4
+/**
+ * After a member has shed a refresh, the delay grows fourfold instead, and each success shrinks it
+ * by a quarter. A fleet of any size therefore settles where about one refresh in six is shed. That
+ * matters because a shed refresh is still a request to the member.
+ */
+const FIRST_SHED_MS = 2000
+const LAST_SHED_MS = 300_000
 /** How long a running refresh delays the next one, in milliseconds. */
 const RUNNING_MS = 5000
 /** Replaces RUNNING_MS once in a Worker, where a refresh dies if its request is killed. */
@@ -60,6 +65,8 @@ export class Refresher {
   #renewedId = 0
   /** The number of times that the delay has doubled since then. */
   #retries = 0
+  /** The delay after the last shed refresh, less what later successes have taken off. */
+  #shedMs = 0
   /** Whether an error has been reported since the last prompt response. */
   #isReported = false
 
@@ -87,6 +94,7 @@ export class Refresher {
     }
     const renewed = await this.#waitForRenewal(write, timeout, signal)
     if (renewed !== undefined) return snapshotOf(renewed)
+    this.#outage.onGiveUp()
     const last = holder.rejection ? undefined : this.#lastKnown
     const error = holder.rejection ?? this.#outageError(last !== undefined)
     this.#report(error)
@@ -127,17 +135,19 @@ export class Refresher {
       const content = this.#renewedId > earlierId ? holder.content : holder.validContent(write.id)
       if (content !== undefined) return content
       const hasResult = (holder.rejection ?? this.#lastKnown) !== undefined
-      const limit = hasResult ? Math.min(timeout, MAX_WAIT_MS) : timeout
-      const canWait = this.#outage.isWorthWaiting(limit, hasResult, knownWriteId)
+      const limit = this.#outage.waitLimit(timeout, hasResult, knownWriteId)
+      const canWait = limit !== undefined
       let last = this.#refresh
       const isTooOld = last.running && last.id === earlierId && last.age() >= holder.lifetime
-      if (this.#canStart || last.writeId < write.id || (canWait && isTooOld))
+      // If another isolate has the turn, the backoff could miss its result and end in a stale read.
+      const shouldLook = hasResult && !last.running && !last.error && last.age() >= FIRST_RETRY_MS
+      if (this.#canStart || last.writeId < write.id || (canWait && (isTooOld || shouldLook)))
         last = own = this.#start(timeout)
       if (!canWait && !(holder.isLookingUp && last.age() < LOOKUP_MS)) return undefined
       if (last.error && (hasResult || !last.error.retryable)) return undefined
       if (holder.rejection && !last.running) return undefined
-      const left = limit - waited()
-      if (left <= 0) return void this.#outage.onTimeout(write.id, limit)
+      const left = (limit ?? timeout) - waited()
+      if (left <= 0) return void this.#outage.onTimeout(write.id, limit ?? 0)
       // In a Worker, a request must not await a promise of another request, so it polls.
       const running = isWorker && last !== own ? undefined : last.running
       const pollMs = Math.min(left, MAX_POLL_MS, MIN_POLL_MS + waited() / 8)
@@ -176,13 +186,15 @@ export class Refresher {
       if (!isRenewed || !isNews()) return
       this.#renewedId = id
       this.#retries = this.#refresh.nextAt = 0
+      this.#shedMs *= 0.75
       this.#outage.onResponse(age())
       if (age() < MAX_WAIT_MS) this.#isReported = false
     } catch (thrown) {
       const error = toError(thrown)
       // A shared cache limits the load by itself, and must be checked often to find a new copy.
-      const factor = isOverload(error) && !this.#holder.takesTurns ? OVERLOAD_FACTOR : 1
-      refresh.nextAt = age() + delayMs * factor
+      const isShed = isOverload(error) && !this.#holder.takesTurns
+      if (isShed) this.#shedMs = Math.min(LAST_SHED_MS, Math.max(FIRST_SHED_MS, 4 * this.#shedMs))
+      refresh.nextAt = age() + (isShed ? this.#shedMs * (0.5 + Math.random()) : delayMs)
       refresh.error = error
       if (isRejection(error)) this.#outage.onResponse(age())
       else if (isNews()) this.#outage.onFailure(writeId, error)

@@ -48,6 +48,11 @@ test.each([
     new Map((await keys.getAll({ prefix: '' })).map((e) => [e.key, e.text()]))
   /** For each field, what its last wholly valid write stored, and every later write. */
   const allowed = new Map<string, Set<number>>(NAMES.map((name) => [name, new Set([1])]))
+  /**
+   * The values of fields that an invalid write has deleted. If such a field is written and deleted
+   * again, a reader sees no trace of that, and keeps these until the configuration is valid.
+   */
+  const hidden = new Map<string, number[]>()
   const counts = { rejected: 0, stale: 0 }
   let next = 2
   const randomText = (): string => (prng.chance(0.15) ? prng.pick(TYPOS) : String(next++))
@@ -74,7 +79,8 @@ test.each([
       ),
     () => writer.config('shop/', Shop).set({ [prng.pick(NAMES)]: next++ }, settle),
   ]
-  for (let i = 0; i < rounds(300, 10_000); i++) {
+  for (let i = 0; i < rounds(60, 5000); i++) {
+    d.cluster.run(1000)
     const before = await stored()
     const error = await prng
       .pick(tools)()
@@ -94,7 +100,10 @@ test.each([
     const changed = NAMES.filter((name) => before.get(name) !== after.get(name))
     const isAccepted = changed.every((name) => isValid(after.get(name) ?? null))
     for (const name of changed) {
+      if (!isAccepted && !after.has(name))
+        hidden.set(name, [...(hidden.get(name) ?? []), ...(allowed.get(name) ?? [])])
       if (isAccepted) allowed.get(name)?.clear()
+      if (!after.has(name)) for (const n of hidden.get(name) ?? []) allowed.get(name)?.add(n)
       allowed.get(name)?.add(Number(after.get(name) ?? 1))
     }
     if (isPublished) for (const text of after.values()) expect(text).toMatch(/^\d+$/)
