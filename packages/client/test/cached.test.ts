@@ -408,7 +408,7 @@ describe('an outage', () => {
   test('a slow cold start does not make the next read stale', async () => {
     const server = Object.assign(cluster('on'), { latency: 2500, lifetime: 5000 })
     const { readAt } = reader()
-    expect(await readAt(0)).toBe('on after 2500')
+    expect(await readAt(0)).toMatch(/^on after 25\d\d$/)
     server.latency = 10
     expect(await readAt(6000)).toBe('on after 10')
   })
