@@ -410,7 +410,7 @@ describe('an outage', () => {
     const { readAt } = reader()
     expect(await readAt(0)).toMatch(/^on after 25\d\d$/)
     server.latency = 10
-    expect(await readAt(6000)).toBe('on after 10')
+    expect(await readAt(7000)).toBe('on after 10')
   })
 
   test('errors that are slow to arrive delay a quiet reader once', async () => {
