@@ -126,12 +126,14 @@ describe('a partitioned member', () => {
     const { m3 } = cluster
     m3.partition()
     const requests = vi.spyOn(m3.liveReplica.peers, 'request')
+    const responses = vi.spyOn(m3.liveReplica.inbox, 'onResponse')
     expect(refresh(cluster, m3)).toEqual({ keys: 1, stale: true, ms: FRESHNESS_WAIT_MS })
     for (let ms = 0; ms < 10 * FRESHNESS_CHECK_MS; ms += 100) {
       cluster.run(100)
       expect(m3.send(REFRESH).response).toMatchObject({ stale: true })
     }
     expect(requests).toHaveBeenCalledTimes(2 * 11)
+    expect(responses).not.toHaveBeenCalled()
     m3.heal()
     cluster.run(FRESH_MS)
     expect(refresh(cluster, m3)).toEqual({ keys: 1, stale: false, ms: 2 * LATENCY_MS })

@@ -15,7 +15,7 @@ type Status = quorate.member.ISettleStatus
 type Response = Status | 'lost' | 'overloaded'
 
 const TIMEOUT_MS = 2500
-const REGIONS = ['weur', 'oc', 'enam']
+const REGIONS = ['weur', 'oc', 'enam', 'sam']
 const member = (id: number) => ({
   id,
   name: `m${id}`,
@@ -90,12 +90,16 @@ test.each<[string, Status, Status]>([
   ['belongs to a recovered cluster', { ...REACHED, index: 9 }, { generation: 1, index: 1 }],
 ])('takes the members from the one that %s, whenever it responds', async (_, old, ahead) => {
   for (const aheadMs of [10, 30]) {
-    const { status, confirmed } = await poll(async (id) => {
+    const { status, confirmed, asked } = await poll(async (id) => {
       await delay(id === 2 ? aheadMs : id === 1 ? 20 : 40)
       if (id === 2) return { ...REACHED, ...ahead, members: members(1, 2, 3, 4) }
       return id === 4 ? 'lost' : old
     })
-    expect([status.members.length, confirmed.includes(4)]).toEqual([4, false])
+    expect([status.members.length, confirmed.includes(4), asked.includes(4)]).toEqual([
+      4,
+      false,
+      true,
+    ])
   }
 })
 

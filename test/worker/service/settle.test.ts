@@ -7,6 +7,7 @@ import { quorate } from '../../../src/proto/generated/member.js'
 import { CONFIG_FORMAT } from '../../../src/version.ts'
 import { callViaBinding } from '../../../src/worker/binding/binding.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
+import { setCacheLifetime } from '../../../src/worker/service/settle.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { call, del, manyPuts } from '../../harness/requests.ts'
@@ -351,6 +352,9 @@ describe('the cache lifetime', () => {
     for (const body of [{}, { lifetime: 1 }, { lifetime_ms: MAX_CACHE_LIFETIME_MS + 1 }])
       expect(await failure(d, SET, body)).toMatchObject({ status: 400 })
     expect(d.sent).toEqual([])
+    await expect(setCacheLifetime(new Uint8Array(2 ** 21), {} as never)).rejects.toThrow(
+      'too large',
+    )
     await d.ok(SET, { lifetime_ms: MAX_CACHE_LIFETIME_MS })
   })
 })
