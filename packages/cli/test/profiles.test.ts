@@ -21,7 +21,7 @@ async function server() {
     const body = Buffer.concat(await request.toArray()).toString()
     bodies.push(body)
     if (body.includes('wrong')) response.writeHead(400).end('{"code":3,"message":"denied"}')
-    else response.end('{"token":"t","header":{}}')
+    else response.end('{"token":"t","header":{"revision":"1"}}')
   })
   return { url, bodies }
 }

@@ -208,7 +208,9 @@ test('lease keep-alive survives an outage that is shorter than the TTL', async (
   const url = await serve((_, response) => {
     const isFirst = out.mock.calls.length === 0
     if (isFirst || hadOutage)
-      return response.end(`{"result":{"ID":"7","TTL":"${isFirst ? 12 : 0}"}}`)
+      return response.end(
+        `{"result":{"header":{"revision":"1"},"ID":"7","TTL":"${isFirst ? 12 : 0}"}}`,
+      )
     hadOutage = true
     // The outage is longer than the command timeout and shorter than the 8 s left on the lease.
     // Only the clock moves, because a real outage has no predictable length on a busy machine.
@@ -257,7 +259,12 @@ test('get --stream does not request a page until the previous one has been read'
   const url = await serve((_, response) => {
     requestCount++
     response.end(
-      JSON.stringify({ kvs: [{ key: 'YQ==', value }], more: requestCount < 4, count: '4' }),
+      JSON.stringify({
+        header: { revision: '1' },
+        kvs: [{ key: 'YQ==', value }],
+        more: requestCount < 4,
+        count: '4',
+      }),
     )
   })
   const flags = ['--endpoints', url, ...LONG_TIMEOUT, '--prefix', '--stream']
