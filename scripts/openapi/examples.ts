@@ -11,7 +11,7 @@ const root = { name: 'root', password: 'a-long-password' }
  * token from `/v3/auth/authenticate`.
  */
 export const EXAMPLES: Readonly<Record<string, Body>> = {
-  '/v3/kv/put': { key: b('flags/dark'), value: b('on') },
+  '/v3/kv/put': { key: b('flags/dark'), value: b('true') },
   '/v3/kv/range': { key: b('flags/'), range_end: b('flags0') },
   '/v3/kv/txn': {
     compare: [{ key: b('lock'), target: 'CREATE', create_revision: '0' }],

@@ -89,6 +89,8 @@ function adviceFor(error: QuorateError): string | undefined {
     return 'The cluster requires authentication. Use --user NAME:PASSWORD, or save a profile with "quorate login".'
   if (error.code === 'PERMISSION_DENIED')
     return 'Check the permissions with "quorate user get NAME" and "quorate role get ROLE".'
+  if (hasReason(error, 'invalidValue'))
+    return 'The prefix has a schema. See its fields with "quorate config get PREFIX", and change them with "quorate config set PREFIX FIELD=VALUE".'
   if (hasReason(error, 'noSpace')) return NO_SPACE
   if (hasReason(error, 'corrupt')) return CORRUPT
   if (hasReason(error, 'responseTooLarge'))

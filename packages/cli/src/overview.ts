@@ -14,6 +14,7 @@ const FEATURED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     doctor: 'Check your project and cluster for problems',
   },
   'Common commands:': {
+    config: 'Read or change typed configuration',
     put: 'Set the value of a key',
     get: 'Read a key or a range of keys',
     del: 'Delete a key or a range of keys',

@@ -34,6 +34,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
     verify: () => import('./commands/verify.ts'),
   },
   'Keys and values:': {
+    config: () => import('./commands/config.ts'),
     get: () => import('./commands/get.ts'),
     put: () => import('./commands/put.ts'),
     del: () => import('./commands/del.ts'),

@@ -46,6 +46,8 @@ const hostile = fc.constantFrom(
   ],
   ...[
     '{"$base64":"AA=="}',
+    '{"$text":"a"}',
+    ...['"a"', '"1"', '"\\u0061"', '" "', '""', 'null', 'true', '-0', '1e-7', '1e+21', '"\\ud800"'],
     '{"a":1e+21}',
     '{"__proto__":{"a":"~"}}',
     '{"2":1,"1":[{}]}',
@@ -108,6 +110,11 @@ test.each([' \n', '  \n \n', '{"a":["\\n \\n"]}', `${'a'.repeat(50)}\r\n \nb`])(
   },
 )
 
+test('a key that looks like the flags of a flagd file round-trips', async () => {
+  const entries = [{ key: Buffer.from('flags'), value: Buffer.from('{"a":{"variants":{}}}') }]
+  expect(normalize(await roundTrip(json, entries))).toEqual(normalize(entries))
+})
+
 test('a directory round-trips, and no key escapes it', async () => {
   const dir = temporaryDir(onTestFinished)
   let runs = 0
@@ -166,7 +173,7 @@ const read = (format: Format, text: string) => toObject(format.read(text))
 test('reads hand-written values literally', () => {
   expect(read(yaml, 'version: 1.10\non: yes\nempty:\nlimits: { max: 5 }\n"a b": |\n  x\n')).toEqual(
     {
-      ...{ version: '1.10', on: 'yes', empty: '', limits: '{"max":5}', 'a b': 'x\n' },
+      ...{ version: '1.10', on: '"yes"', empty: 'null', limits: '{"max":5}', 'a b': '"x\\n"' },
     },
   )
   expect(read(json, '{"n":5,"yes":true,"list":[1,"a"]}')).toEqual({
@@ -235,7 +242,9 @@ test.each([
   [env, 'A=1\nA=2', 'duplicate key: A'],
   [json, '{"a":1,"\\u0061":2}', 'duplicate key: a'],
   [json, '{"a":[{"b":1,"b":2}]}', 'duplicate key: b'],
-  [json, '{"a":"\\ud800"}', 'not valid Unicode'],
+  [json, '{"a":{"$text":"\\ud800"}}', 'not valid Unicode'],
+  [json, '{"flags":{"a":{"variants":{}}}}', 'flagd file'],
+  [yaml, 'flags: {a: {variants: {}}}', 'flagd file'],
   [json, `{"a":${'['.repeat(20_000)}${']'.repeat(20_000)}}`, 'levels deep'],
   [yaml, `a: ${'['.repeat(20_000)}${']'.repeat(20_000)}`, 'invalid YAML'],
   [yaml, 'a: {b: 1, b: 2}', 'duplicate key: b'],

@@ -63,7 +63,7 @@ export class PrefixCache {
    *
    * ```ts
    * const flags = q.cached('flags/')
-   * const dark = (await flags.get('flags/dark').text()) === 'on'
+   * const dark = (await flags.get('flags/dark').text()) === 'true'
    * ```
    */
   get(key: string, options?: CallOptions): GetQuery {

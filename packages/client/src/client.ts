@@ -199,7 +199,7 @@ export class Client {
    * or a `Uint8Array`, so serialize objects with `JSON.stringify`.
    *
    * ```ts
-   * const { revision } = await q.put('flags/dark', 'on')
+   * const { revision } = await q.put('flags/dark', 'true')
    * await q.put('invites/42', 'pending', { ttl: 3600 }) // expires after an hour
    * ```
    */
@@ -294,8 +294,8 @@ export class Client {
    * end the whole wait. Rejects with a `SettleError`.
    *
    * ```ts
-   * await q.put('flags/a', 'on')
-   * const { revision } = await q.put('flags/b', 'on')
+   * await q.put('flags/a', 'true')
+   * const { revision } = await q.put('flags/b', 'true')
    * await q.settle(revision)
    * ```
    */
@@ -375,7 +375,7 @@ export class Client {
    *
    * ```ts
    * const flags = q.cached('flags/')
-   * if ((await flags.get('flags/dark').text()) === 'on') render()
+   * if ((await flags.get('flags/dark').text()) === 'true') render()
    * ```
    */
   cached(prefix: Bytes, options: CachedOptions = {}): PrefixCache {
@@ -494,7 +494,7 @@ export class Client {
    * skipped. If the call is rejected, no key is changed. etcd does not support this call.
    *
    * ```ts
-   * const { revision } = await q.put('flags/dark', 'on')
+   * const { revision } = await q.put('flags/dark', 'true')
    * await q.rollback({ prefix: 'flags/' }, revision - 1n, { message: 'broke the checkout' })
    * ```
    */
@@ -537,7 +537,7 @@ export class Client {
    *
    * ```ts
    * const flags = q.namespace('flags/')
-   * await flags.put('dark', 'on') // writes the key flags/dark
+   * await flags.put('dark', 'true') // writes the key flags/dark
    * ```
    */
   namespace(prefix: Bytes): Client {

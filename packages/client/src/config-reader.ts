@@ -50,8 +50,8 @@ export class ConfigReader<Output> {
     this.#target = target
     this.#options = options
     this.#past = new PastStates(target)
-    const fallback = options.fallback && toStored(options.fallback)
-    this.#cache = target.keys.cached('', { ...options, fallback })
+    const { fallback } = options
+    this.#cache = target.keys.cached('', options)
     // Report an invalid fallback now, rather than in the outage that needs it.
     if (fallback === undefined) return
     const values = fallbackOf('', fallback)
@@ -150,18 +150,4 @@ export class ConfigReader<Output> {
     if (!check.error && !check.valid) report(this.#options.onError ?? logError, error)
     if (error.message !== check.error?.message) check.error = error
   }
-}
-
-/** Returns the JSON text of each field. An exported file already has it for some values. */
-function toStored(fields: object): Record<string, string> {
-  const toText = (value: unknown): string => {
-    try {
-      if (typeof value === 'string' && /^\s*["[{]/.test(value))
-        return JSON.stringify(JSON.parse(value))
-    } catch {
-      // It is an ordinary string.
-    }
-    return JSON.stringify(value)
-  }
-  return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, toText(value)]))
 }

@@ -33,7 +33,7 @@ export interface ConfigOptions extends CachedOptions {
   /**
    * The fields to serve, marked stale, if the cluster is unavailable before the first copy. The
    * schema validates them and adds its defaults. Pass JSON values, or the file that `quorate
-   * export` writes. As in that file, a string that holds a JSON string, object or array is parsed.
+   * config pull` writes.
    */
   readonly fallback?: Readonly<Record<string, unknown>> | undefined
 }

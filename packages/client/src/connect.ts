@@ -103,7 +103,7 @@ const TARGET = is(
  *
  * ```ts
  * const q = connect({ url: 'http://127.0.0.1:2379' })
- * await q.put('flags/dark', 'on')
+ * await q.put('flags/dark', 'true')
  * ```
  */
 export function connect(options: ConnectOptions): Client

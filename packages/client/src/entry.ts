@@ -57,7 +57,7 @@ export interface Entry {
    * `json()`.
    *
    * ```ts
-   * JSON.stringify(await q.get('flags/dark')) // {"key":"flags/dark","value":"on",...}
+   * JSON.stringify(await q.get('flags/dark')) // {"key":"flags/dark","value":"true",...}
    * ```
    */
   toJSON(): EntryJSON

@@ -104,7 +104,7 @@ export class QuorateError extends Error {
  *
  * ```ts
  * try {
- *   await q.put('flags/checkout', 'off', { settle: true })
+ *   await q.put('flags/checkout', 'false', { settle: true })
  * } catch (error) {
  *   if (!(error instanceof SettleError)) throw error
  *   console.warn(error.message)

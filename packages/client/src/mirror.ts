@@ -66,7 +66,7 @@ export class Mirror implements Iterable<Entry> {
    *
    * ```ts
    * const flags = await q.mirror('flags/')
-   * const dark = flags.get('flags/dark')?.text() === 'on'
+   * const dark = flags.get('flags/dark')?.text() === 'true'
    * ```
    */
   get(key: string): Entry | null {

@@ -21,7 +21,7 @@ export interface CachedOptions {
   /**
    * The values to serve, marked stale, if the cluster is unavailable before the cache has its first
    * copy. Pass the JSON that `quorate export` writes: keys with or without the cached prefix, and
-   * values that are stored as they are if they are strings, and as JSON otherwise.
+   * values that are stored as JSON. For other text, use `{ $text: 'on' }`.
    */
   readonly fallback?: Readonly<Record<string, unknown>> | undefined
   /**

@@ -68,7 +68,7 @@ const denied = async () =>
   Response.json({ code: 7, message: 'etcdserver: permission denied' }, { status: 403 })
 const shed = (reason: string) => async () =>
   Response.json({ code: 14, message: '' }, { status: 503, headers: { 'quorate-reason': reason } })
-const fallback = { dark: 'bundled' }
+const fallback = { dark: { $text: 'bundled' } }
 
 function reader(options?: CachedOptions, q = connect({ url, session: false })) {
   const flags = q.cached('flags/', options)
@@ -422,7 +422,9 @@ describe('an outage', () => {
   test('the fallback applies only until there is a copy', async () => {
     const server = cluster('on')
     server.fault = silence
-    const { flags, read, readAt } = reader({ fallback: { z: { a: 1 }, 'flags/dark': 'bundled' } })
+    const { flags, read, readAt } = reader({
+      fallback: { z: { a: 1 }, 'flags/dark': fallback.dark },
+    })
     expect([await read(), await read()]).toEqual(['stale bundled after 2000', 'stale bundled'])
     const entries = (await flags.getAll()).map((entry) => `${entry.key}=${entry.text()}`)
     expect(entries).toEqual(['flags/dark=bundled', 'flags/z={"a":1}'])

@@ -426,11 +426,11 @@ describe('the last known good value', () => {
     await expect(bare.config.get()).rejects.toThrow('cannot read "app/": unexpected HTTP 404')
 
     const schema = ZOD.extend({ plain: z.string().optional(), exported: z.string().optional() })
-    const fallback = { checkout: false, plain: '30', exported: '"a"', hosts: '[ "b" ]' }
+    const fallback = { checkout: false, plain: '30', exported: '["a"]', hosts: ['b'] }
     const { config, other, network } = setUp(schema, { fallback })
     network.isDown = true
     expect({ ...(await config.snapshot()) }).toEqual({
-      value: { checkout: false, rateLimit: 100, hosts: ['b'], plain: '30', exported: 'a' },
+      value: { checkout: false, rateLimit: 100, hosts: ['b'], plain: '30', exported: '["a"]' },
       ...{ revision: 0n, stale: true, error: expect.objectContaining({ code: 'UNKNOWN' }) },
     })
     await other.put('app/checkout', '1')

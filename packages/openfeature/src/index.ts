@@ -51,8 +51,7 @@ export class QuorateProvider implements Provider {
   readonly #flags = new WeakMap<Entry, FlagdCore | Error>()
 
   constructor(client: Client, options: QuorateProviderOptions = {}) {
-    const { prefix = 'flags/', fallback, ...rest } = options
-    const cacheOptions = { ...rest, fallback: fallback && toStored(fallback) }
+    const { prefix = 'flags/', ...cacheOptions } = options
     this.#cache = client.namespace(prefix).cached('', cacheOptions)
   }
 
@@ -125,22 +124,6 @@ export class QuorateProvider implements Provider {
     this.#lastEvent = event
     this.events.emit(event, error && { message: error.message })
   }
-}
-
-/** Returns the JSON text of each flag. An exported file already has it for some values. */
-function toStored(flags: object): Record<string, string> {
-  if (typeof flags !== 'object' || Array.isArray(flags))
-    throw new TypeError('QuorateProvider: options.fallback must be an object of flags')
-  const toText = (value: unknown): string => {
-    try {
-      if (typeof value === 'string' && /^\s*["[{]/.test(value))
-        return JSON.stringify(JSON.parse(value))
-    } catch {
-      // It is an ordinary string.
-    }
-    return JSON.stringify(value)
-  }
-  return Object.fromEntries(Object.entries(flags).map(([name, value]) => [name, toText(value)]))
 }
 
 function failure<T>(value: T, errorCode: ErrorCode, errorMessage: string): ResolutionDetails<T> {

@@ -207,7 +207,12 @@ test('in an outage, serves the last value as STALE, and reports its status', asy
 })
 
 test('a new provider in an outage evaluates its fallback, or reports ERROR', async () => {
-  const fallback = { staff: STAFF, exported: JSON.stringify(ON_OFF, null, 2), a: '"x"', b: '2' }
+  const fallback = {
+    staff: STAFF,
+    exported: { $text: JSON.stringify(ON_OFF, null, 2) },
+    a: 'x',
+    b: '2',
+  }
   const { client, network } = await setUp({}, { fallback })
   network.isDown = true
   const staff = await client.getBooleanDetails('staff', false, { email: 'ann@example.com' })

@@ -86,7 +86,7 @@ test.concurrent('the documented commands work as described', async ({ onTestFini
   let text = ''
   for (const code of commands.filter((command) => !streaming.includes(command)))
     text += `${await bash(localized(code), options)}\n`
-  expect(text).toContain('flags/dark\non\n')
+  expect(text).toContain('flags/dark\ntrue\n')
   expect(text).toContain('"value":"YmFy"')
   expect(text).toContain('Restored cluster restored at revision')
   expect(text).toContain('-15\n+19\n')

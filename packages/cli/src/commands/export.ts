@@ -1,6 +1,7 @@
 import type { Client } from '@quorate/client'
-import { type Item, readPages } from '@quorate/client/internal'
+import { type Item, minifyJson, readPages } from '@quorate/client/internal'
 import type { Command } from 'commander'
+import { schemaFinder } from '../config/schemas.ts'
 import { connect } from '../connect.ts'
 import { formatOption, writeItems } from '../files/index.ts'
 import { example, prose } from '../help.ts'
@@ -61,6 +62,7 @@ async function* readEntries(
   counts: { keys: number; leased: number },
 ): AsyncGenerator<Item> {
   const length = Buffer.byteLength(prefix)
+  const find = await schemaFinder(client, prefix)
   let total = 0
   for await (const page of readPages(client, Buffer.from(prefix), rev)) {
     total ||= page.count
@@ -68,7 +70,11 @@ async function* readEntries(
       if (lease !== 0n && !leased) counts.leased++
       else {
         counts.keys++
-        yield { key: keyBytes.subarray(length), value }
+        const field = await find(keyBytes)
+        // Whitespace means nothing in a field, and would keep it from being written as plain JSON.
+        const isField = field !== null && field.schema.check(field.name, value) === null
+        const compact = isField ? Buffer.from(minifyJson(Buffer.from(value).toString())) : value
+        yield { key: keyBytes.subarray(length), value: compact }
       }
     }
     // Hide the progress line if the export is going to the terminal, where the two would be mixed.

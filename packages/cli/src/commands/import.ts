@@ -1,24 +1,33 @@
+import { isUtf8 } from 'node:buffer'
 import type { Client, Entry } from '@quorate/client'
 import {
   applyImport,
   type ImportChange,
   ImportError,
   type ImportPlan,
+  type Item,
+  isJson,
   MAX_TXN_OPS,
   planImport,
 } from '@quorate/client/internal'
 import type { Command } from 'commander'
+import { SCHEMA_KEY_PREFIX } from '../../../../src/schema/index.ts'
+import {
+  formatProblems,
+  problemsOf,
+  rejectInvalid,
+  schemaFinder,
+  textToJson,
+} from '../config/schemas.ts'
 import { connect } from '../connect.ts'
 import { CommandError, EXIT } from '../errors.ts'
-import { formatOption, readItems } from '../files/index.ts'
+import { formatOption, isTyped, readItems } from '../files/index.ts'
 import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { messageOption } from '../message-option.ts'
-import { formatSkipped } from '../output/changes.ts'
-import { diffValues } from '../output/diff.ts'
+import { formatEdit, formatSkipped } from '../output/changes.ts'
 import { show } from '../output/show.ts'
-import { paintFor, print, printable, truncate, warn } from '../output/terminal.ts'
-import { summarizeValue } from '../output/values.ts'
+import { paintFor, print, printable, warn } from '../output/terminal.ts'
 import { progress } from '../progress.ts'
 import { usageError } from '../ranges.ts'
 import { hasReason } from '../reason.ts'
@@ -28,6 +37,7 @@ interface ImportOptions extends SettleOption {
   readonly batches?: boolean
   readonly message?: string
   readonly format?: 'json' | 'yaml' | 'env' | 'folder'
+  readonly raw?: boolean
   readonly delete?: boolean
   readonly allowEmpty?: boolean
   readonly allowPartialPrefix?: boolean
@@ -41,11 +51,15 @@ export function register(program: Command): void {
     .description(
       prose(`Import keys from a JSON, YAML or .env file, or from a directory.
 
+Values in JSON and YAML files are stored as JSON, which is what q.config reads. Values in .env files
+and directories are stored as they are, unless a schema asks for a string.
+
 The import is one transaction. It writes nothing if the changes do not fit in one, or if another
 client modifies a key that it is about to change. Keys with a lease, such as locks and service
 registrations, are never overwritten or deleted.`),
     )
     .addOption(formatOption())
+    .option('--raw', 'store strings without their quotes, as needed for an export from 0.1.0')
     .option('--delete', 'delete keys under the prefix that are not in the file')
     .option('--allow-empty', 'allow --delete if the file has no keys')
     .option('--allow-partial-prefix', 'allow --delete if the prefix does not end with /')
@@ -58,9 +72,11 @@ registrations, are never overwritten or deleted.`),
     .action(async (file: string, prefix: string, options: ImportOptions) => {
       if (options.delete && prefix === '') throw usageError('--delete requires a prefix')
       const hidden: Uint8Array[] = []
-      const items = await readItems(file, options.format, (key) => hidden.push(key))
+      const read = await readItems(file, options.format, (key) => hidden.push(key))
       for (const key of hidden) warn(`Skipped ${printable(key)}, which is hidden.\n`)
       const client = await connect(command)
+      const find = await schemaFinder(client, prefix)
+      const items = await convert(read, prefix, find, isTyped(file, options.format), options)
       const isListed = options.dryRun && globalsOf(command).writeOut === 'simple'
       const plan = await planImport(client, Buffer.from(prefix), items, {
         ...options,
@@ -68,6 +84,7 @@ registrations, are never overwritten or deleted.`),
         onChange: isListed ? printChange : undefined,
       })
       checkHidden(plan, prefix, hidden)
+      await checkValues(plan, find)
       process.stderr.write(formatSkipped(plan.skipped))
       if (options.dryRun && !options.batches && plan.changes.length > MAX_TXN_OPS)
         warn(
@@ -93,6 +110,48 @@ function isTooLarge(error: unknown): boolean {
   return hasReason(error, 'tooManyOps', 'requestTooLarge', 'messageTooLarge', 'responseTooLarge')
 }
 
+type FindSchema = Awaited<ReturnType<typeof schemaFinder>>
+
+/** Returns the items as they will be stored. Warns if that may not be what the user expects. */
+async function convert(
+  items: readonly Item[],
+  prefix: string,
+  find: FindSchema,
+  hasTypes: boolean,
+  { raw }: ImportOptions,
+): Promise<Item[]> {
+  const converted: Item[] = []
+  const doubtful: string[] = []
+  for (const item of items) {
+    const { key, value } = item
+    const text = Buffer.from(value).toString()
+    const field = await find(Buffer.concat([Buffer.from(prefix), key]))
+    const string: string | null =
+      hasTypes && /^"/.test(text) && isJson(text) ? JSON.parse(text) : null
+    if (raw && string !== null) converted.push({ key, value: Buffer.from(string) })
+    else if (!hasTypes && isUtf8(value) && field?.schema.check(field.name, value))
+      converted.push({ key, value: textToJson(field.schema, field.name, text) })
+    else converted.push(item)
+    if (!raw && !field && (hasTypes ? string !== null && isJson(string) : !isJson(text)))
+      doubtful.push(printable(key))
+  }
+  const summary = hasTypes
+    ? 'These strings contain JSON, and stay strings. If the file is an export from 0.1.0, use --raw'
+    : 'These values are not JSON, so q.config and OpenFeature cannot read them. If that is intended, use --raw'
+  if (doubtful.length > 0) warn(`${formatProblems(summary, doubtful)}\n`)
+  return converted
+}
+
+/** Checks all values first, because the cluster checks neither patterns nor later batches. */
+async function checkValues({ changes }: ImportPlan, find: FindSchema): Promise<void> {
+  const problems: string[] = []
+  for (const { key, item } of changes) {
+    const field = await find(key)
+    if (field && item) problems.push(...problemsOf(field, field.name, item.value))
+  }
+  rejectInvalid(problems)
+}
+
 /** Throws if a key would be deleted only because its file is hidden. */
 function checkHidden({ changes }: ImportPlan, prefix: string, hidden: readonly Uint8Array[]): void {
   const deleted = changes.flatMap(({ key, item }) => (item ? [] : `${Buffer.from(key)}/`))
@@ -105,8 +164,8 @@ function checkHidden({ changes }: ImportPlan, prefix: string, hidden: readonly U
 
 async function write(client: Client, { changes }: ImportPlan, options: ImportOptions) {
   const written: ImportChange[] = []
-  try {
-    const isComplete = await applyImport(client, changes, {
+  const apply = (part: readonly ImportChange[]) =>
+    applyImport(client, part, {
       ...options,
       isTooLarge,
       onWritten(batch) {
@@ -114,7 +173,12 @@ async function write(client: Client, { changes }: ImportPlan, options: ImportOpt
         progress(written.length, changes.length, `${changes.length} keys`)
       },
     }).finally(() => progress(0, 0))
-    if (isComplete) return
+  // Schemas go last, because they would reject the stored values of retired fields.
+  const isLast = ({ key }: ImportChange) =>
+    options.batches && Buffer.from(key).toString().startsWith(SCHEMA_KEY_PREFIX)
+  try {
+    const first = changes.filter((change) => !isLast(change))
+    if ((await apply(first)) && (await apply(changes.filter(isLast)))) return
     const outcome = written.length === 0 ? 'Nothing was imported' : 'The import stopped'
     throw new CommandError(`${outcome}, because a key changed meanwhile. Try again.`)
   } catch (error) {
@@ -137,11 +201,5 @@ function describe(changes: readonly ImportChange[], { dryRun }: ImportOptions): 
 }
 
 function printChange({ key, item }: ImportChange, entry: Entry | null): Promise<void> {
-  const paint = paintFor(process.stdout)
-  const name = printable(key)
-  if (item === null) return print(`${paint('red', `- ${name}`)}\n`)
-  if (entry !== null)
-    return print(`${paint('cyan', `~ ${name}`)}\n${diffValues(entry.value, item.value, paint)}`)
-  const value = truncate(summarizeValue(item.value), name.length + 4)
-  return print(`${paint('green', `+ ${name}`)}  ${value}\n`)
+  return print(formatEdit(key, entry?.value, item?.value, paintFor(process.stdout)))
 }

@@ -1,5 +1,5 @@
 import type { Client, Entry } from '@quorate/client'
-import { encodeKey, encodeValue } from '@quorate/client/internal'
+import { displayValue, encodeKey } from '@quorate/client/internal'
 import type { Command } from 'commander'
 import { connect } from '../connect.ts'
 import { CommandError } from '../errors.ts'
@@ -81,7 +81,7 @@ async function* readEntries(client: Client, text: string, prefix: boolean): Asyn
 
 function rowOf({ keyBytes, value, revision, version, lease }: Entry): object {
   const more = lease !== 0n && { lease: lease.toString(16) }
-  return { key: encodeKey(keyBytes), value: encodeValue(value), revision, version, ...more }
+  return { key: encodeKey(keyBytes), value: displayValue(value), revision, version, ...more }
 }
 
 /** The maximum number of bytes shown for a binary value. */

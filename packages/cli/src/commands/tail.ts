@@ -1,5 +1,5 @@
 import type { Change } from '@quorate/client'
-import { encodeKey, encodeValue } from '@quorate/client/internal'
+import { displayValue, encodeKey } from '@quorate/client/internal'
 import type { Command } from 'commander'
 import { connect } from '../connect.ts'
 import { globalsOf } from '../globals.ts'
@@ -44,7 +44,7 @@ function printStart(revision: bigint): void {
 }
 
 function rowOf({ type, keyBytes, revision, entry }: Change, time: Date): object {
-  const value = entry === null ? undefined : encodeValue(entry.value)
+  const value = entry === null ? undefined : displayValue(entry.value)
   return { time: time.toISOString(), type, key: encodeKey(keyBytes), revision, value }
 }
 

@@ -7,6 +7,8 @@ import { replicaName, replicaRegion } from '../../../../src/cluster/replicas.ts'
 import { SAFE_MODE } from '../../../../src/errors.ts'
 import { isLoopback } from '../../../../src/worker/http/loopback.ts'
 import { clusterPath } from '../admin-api.ts'
+import { readSchema } from '../config/schemas.ts'
+import { readConfig, storedProblems } from '../config/stored.ts'
 import { clientTo, connect, endpointUrls, tlsOptions } from '../connect.ts'
 import { memberEndpoint } from '../endpoints.ts'
 import { fetchWith } from '../fetch.ts'
@@ -143,8 +145,19 @@ async function healthFindings(command: Command, isQuorate: boolean): Promise<Fin
       `The cluster has a quorum (read took ${formatDuration(Math.round(performance.now() - startedAt))})`,
     ),
     ...(await alarmFindings(client)),
+    ...(await schemaFindings(client)),
     ...(await checkMembers()),
   ]
+}
+
+/** Checks the stored values under each schema, as far as the user may read them. */
+async function schemaFindings(client: Client): Promise<Finding[]> {
+  const { prefixes } = await readSchema(client, '').catch(() => ({ prefixes: [] }))
+  const problems: string[] = []
+  for (const prefix of prefixes)
+    problems.push(...(await readConfig(client, prefix).then(storedProblems, () => [])))
+  const advice = 'Fix or reset it with "quorate config set".'
+  return problems.map((problem) => warning(`Invalid value in ${problem}`, advice))
 }
 
 async function alarmFindings(client: Client): Promise<Finding[]> {

@@ -33,6 +33,11 @@ export const formatOption = (): Option =>
     FORMATS,
   )
 
+/** Reports whether the values in a file have types. Those in .env files and directories do not. */
+export function isTyped(file: string, explicit: Name | undefined): boolean {
+  return ['json', 'yaml'].includes(detectFormat(file === '-' ? undefined : file, explicit))
+}
+
 function detectFormat(file: string | undefined, explicit: Name | undefined): Name {
   if (explicit !== undefined) return explicit
   if (file === undefined) return 'json'

@@ -1,11 +1,12 @@
 /** The YAML format. */
 import {
   addName,
-  decodeItem,
+  decodeItems,
   encodeKey,
   encodeValue,
   ImportError,
   type Item,
+  isJson,
 } from '@quorate/client/internal'
 import { isAlias, isMap, isNode, isScalar, isSeq, parseDocument, Scalar, stringify } from 'yaml'
 
@@ -31,7 +32,7 @@ export async function* write(items: AsyncIterable<Item>): AsyncGenerator<string>
   let isEmpty = true
   for await (const { key, value } of items) {
     isEmpty = false
-    yield stringify({ [encodeKey(key)]: encodeValue(value) }, quoteBlank, STYLE)
+    yield stringify({ [encodeKey(key)]: encodeValue({ key, value }) }, quoteBlank, STYLE)
   }
   if (isEmpty) yield '{}\n'
 }
@@ -54,12 +55,12 @@ export function read(text: string): readonly Item[] {
       throw new ImportError(`invalid YAML in line ${line}: ${problem.message}`)
     }
     if (!isMap(document.contents))
-      throw new ImportError('the file must contain a YAML mapping, such as flags/dark: on')
+      throw new ImportError('the file must contain a YAML mapping, such as flags/dark: true')
     prepare(document.contents, { sizes: new Map(), chars: 0 })
     // The library's limit counts aliases instead of their size, so it rejects ordinary files.
-    return Object.entries(document.toJS({ maxAliasCount: -1 })).map(([name, value]) =>
-      decodeItem(name, value instanceof Literal ? value.text : (value ?? '')),
-    )
+    const entries = Object.entries(document.toJS({ maxAliasCount: -1 }))
+    const unwrap = (value: unknown) => (value instanceof Literal ? (value.bytes ?? value) : value)
+    return decodeItems(Object.fromEntries(entries.map(([name, value]) => [name, unwrap(value)])))
   } catch (error) {
     if (error instanceof ImportError) throw error
     throw new ImportError(`invalid YAML: ${(error as Error).message}`)
@@ -67,20 +68,21 @@ export function read(text: string): readonly Item[] {
 }
 
 /**
- * A scalar that is not a string. As a key's whole value, it is stored as written, so `1.10` stays
- * `1.10`. Inside an object or an array, it becomes JSON.
+ * A scalar that is not a string. As a key's whole value, it is stored as written if that is JSON,
+ * so `1.10` stays `1.10`. Otherwise, it is converted to JSON.
  */
 class Literal {
-  readonly text: string | Uint8Array
+  readonly bytes: Uint8Array | undefined
   readonly #value: unknown
 
   constructor({ value, source = '' }: Scalar) {
-    this.text = value instanceof Uint8Array ? value : source
+    if (value instanceof Uint8Array) this.bytes = value
+    else if (isJson(source)) this.bytes = Buffer.from(source)
     this.#value = value instanceof Date ? source : value
   }
 
   toJSON(): unknown {
-    if (typeof this.text === 'string') return this.#value
+    if (!(this.#value instanceof Uint8Array)) return this.#value
     throw new ImportError('!!binary is allowed only as the whole value of a key')
   }
 }

@@ -29,6 +29,20 @@ export function formatChange(change: Change, withDiff: boolean, paint: Paint): s
   return `${line}${paint('dim', lease)}\n${diff}`
 }
 
+/** Returns the lines for a planned change. A missing value means that the key does not exist. */
+export function formatEdit(
+  key: string | Uint8Array,
+  before: Uint8Array | undefined,
+  after: Uint8Array | undefined,
+  paint: Paint,
+): string {
+  const name = printable(key)
+  if (after === undefined) return `${paint('red', `- ${name}`)}\n`
+  if (before !== undefined)
+    return `${paint('cyan', `~ ${name}`)}\n${diffValues(before, after, paint)}`
+  return `${paint('green', `+ ${name}`)}  ${truncate(summarizeValue(after), name.length + 4)}\n`
+}
+
 /** The maximum number of skipped keys that are named. The machine-readable formats list all. */
 const MAX_SKIPPED = 10
 

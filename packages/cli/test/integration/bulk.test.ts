@@ -32,7 +32,7 @@ async function setUp(keys: Readonly<Record<string, string>> = {}) {
   const dir = temporaryDir(onTestFinished)
   const importing = (content: object, ...args: string[]) => {
     writeFileSync(join(dir, 'keys.json'), JSON.stringify(content))
-    return run('import', join(dir, 'keys.json'), ...args)
+    return run('import', join(dir, 'keys.json'), '--raw', ...args)
   }
   const stored = async () =>
     Object.fromEntries((await q.getAll({ prefix: '' })).map((e) => [e.key, e.text()]))
@@ -119,7 +119,10 @@ test('an export and a rollback skip leased keys, and report it', async () => {
   const { empty, run, stored } = await setUp({ 'a/flag': 'on' })
   await q.put('a/lock', 'held', { lease })
   const { out, err } = await run('export', 'a/')
-  expect([JSON.parse(out), err]).toEqual([{ flag: 'on' }, expect.stringContaining('Skipped 1')])
+  expect([JSON.parse(out), err]).toEqual([
+    { flag: { $text: 'on' } },
+    expect.stringContaining('Skipped 1'),
+  ])
   const rollback = ['rollback', 'a/', '--prefix', '--to', empty]
   const skipped = 'Skipped 1 key with a lease:\n  a/lock\n'
   // The changes are indented too, so they must not follow the list of skipped keys.

@@ -130,12 +130,34 @@ const ROWS: Readonly<Record<string, () => Promise<void>>> = {
   },
   async 'import, edit, export'() {
     const file = join(dir, 'keys.json')
-    writeFileSync(file, '{"limit":"max 5"}')
+    writeFileSync(file, '{"limit":{"$text":"max 5"}}')
     await asAnn(`import ${file} files/ --settle`)
     vi.stubEnv('VISUAL', 'sed -i.old s/5/6/')
     await pipe(`edit files/limit --user ${ANN}`, '')
     await asAnn(`export files/ --output ${file}`)
-    expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual({ limit: 'max 6' })
+    expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual({ limit: { $text: 'max 6' } })
+  },
+  async 'config publish, config set, config get, config pull, config diff, config push'() {
+    const [schema, file] = [join(dir, 'schema.json'), join(dir, 'shop.json')]
+    writeFileSync(schema, '{"properties":{"banner":{"type":"string"}}}')
+    // These are the permissions that the guide gives to a CI user.
+    for (const line of [
+      'user add ci:deploys',
+      'role add ci',
+      'role grant-permission ci read shop/ --prefix',
+      'user grant-role ci ci',
+    ])
+      await run(line)
+    const publish = `config publish shop/ ${schema} --user ci:deploys`
+    expect((await attempt(publish)).err).toContain('permission denied')
+    await run('role grant-permission ci write _quorate/schemas/shop/')
+    expect(await run(publish)).toBe('+ shop/banner  a string\n')
+    await asAnn('config set shop/ banner=1 -m first --settle')
+    await asAnn(`config pull shop/ ${file}`)
+    await asAnn(`config diff shop/ ${file}`)
+    await asAnn('config set shop/ --reset banner')
+    await asAnn(`config push shop/ ${file} --yes --settle`)
+    expect(await asAnn('config get shop/')).toBe('banner = "1"\n')
   },
   async 'lock, elect'() {
     await Promise.all([stream('lock door', 'door/'), stream('elect chair ann', '\nann\n')])

@@ -23,7 +23,9 @@ async function quorate(args: readonly string[], env = {}, input = ''): Promise<s
 
 test('imports, edits, diffs and exports keys', async () => {
   const limits = '{"limits":{"max":5,"min":1},"gone":"x","sub/a":"1"}'
-  expect(await quorate(['import', '-', 'app/', '--dry-run'], {}, limits)).toContain('+ app/gone  x')
+  expect(await quorate(['import', '-', 'app/', '--dry-run'], {}, limits)).toContain(
+    '+ app/gone  "x"',
+  )
   expect(await quorate(['ls'])).toBe('all keys (0)\n')
   expect(await quorate(['import', '-', 'app/'], {}, limits)).toContain(
     'Imported 3 new and 0 changed',
@@ -40,7 +42,7 @@ test('imports, edits, diffs and exports keys', async () => {
   expect(await quorate(['import', file, 'app/', '--delete'])).toContain('1 changed keys, deleted 2')
   const history = await quorate(['history', 'app/gone'])
   expect(history).toMatch(
-    /^\d+ {2}\S+Z {2}ann\n {2}app\/gone {2}deleted\n\d+ {2}\S+Z {2}ann\n {2}app\/gone {2}x\n$/,
+    /^\d+ {2}\S+Z {2}ann\n {2}app\/gone {2}deleted\n\d+ {2}\S+Z {2}ann\n {2}app\/gone {2}"x"\n$/,
   )
   expect(await quorate(['export', 'app/', '--format', 'yaml'])).toBe('limits: "off"\n')
 })

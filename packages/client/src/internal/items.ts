@@ -1,7 +1,10 @@
-/** The JSON format of exports and imports. The YAML format encodes keys and values the same way. */
+/**
+ * The JSON format of exports and imports. The YAML format encodes keys and values the same way. A
+ * value in a file is stored as JSON, which is what `q.config` reads. Other bytes need a tag.
+ */
 import { fromBase64 } from '../json.ts'
 import { isBytes, toBase64, toBytes, toText } from '../keys.ts'
-import { indentJson, JSON_TOKENS } from './format.ts'
+import { indentJson, isJsonContainer, JSON_TOKENS } from './format.ts'
 
 /** A key-value pair in a file. The key does not include the import or export prefix. */
 export interface Item {
@@ -14,6 +17,8 @@ export class ImportError extends Error {}
 
 /** Marks base64-encoded binary data. */
 const BASE64_TAG = '$base64'
+/** Marks text that is stored as it is. */
+const TEXT_TAG = '$text'
 /** `JSON.stringify` is recursive, and overflows the stack at a few times this depth. */
 const MAX_FILE_DEPTH = 500
 
@@ -41,26 +46,32 @@ export function encodeKey(key: Uint8Array): string {
   return isPlain ? text : `${BASE64_TAG}:${toBase64(key)}`
 }
 
-/**
- * Returns a value as it is written in a file. Binary data becomes a `$base64` object. JSON text is
- * parsed if serializing it again gives exactly the same text. Anything else becomes a string.
- */
-export function encodeValue(value: Uint8Array): unknown {
+/** Returns a value as it is written in a file. It is tagged unless JSON preserves its bytes. */
+export function encodeValue({ key, value }: Item): unknown {
   const text = decodeText(value)
   if (text === null) return { [BASE64_TAG]: toBase64(value) }
-  if (indentJson(text) === null) return text
   try {
     const structure: unknown = JSON.parse(text)
-    return toText(decodeValue(structure)) === text ? structure : text
+    const isTooDeep = isJsonContainer(text) && indentJson(text) === null
+    const isPlain = !isTooDeep && !isFlagdList(toText(key), structure)
+    if (isPlain && toText(decodeValue(structure)) === text) return structure
   } catch {
-    return text
+    // It is not JSON, or has a number that is too large.
   }
+  return { [TEXT_TAG]: text }
+}
+
+/** Returns a value for a command's JSON output: an object or an array if possible, or else text. */
+export function displayValue(value: Uint8Array): unknown {
+  const structure = encodeValue({ key: new Uint8Array(), value })
+  const isText = Object(structure) !== structure || TEXT_TAG in Object(structure)
+  return isText ? decodeText(value) : structure
 }
 
 /** Returns an item as a property of the file's object, without a comma or a final newline. */
 export function formatItem({ key, value }: Item): string {
   // Newlines inside strings are escaped, so this indents only between tokens.
-  const text = JSON.stringify(encodeValue(value), null, 2).replaceAll('\n', '\n  ')
+  const text = JSON.stringify(encodeValue({ key, value }), null, 2).replaceAll('\n', '\n  ')
   return `  ${JSON.stringify(encodeKey(key))}: ${text}`
 }
 
@@ -71,13 +82,14 @@ export function decodeItem(name: string, structure: unknown): Item {
   return { key, value: decodeValue(structure) }
 }
 
-/** Objects and arrays are stored as single-line JSON. */
 function decodeValue(structure: unknown): Uint8Array {
-  if (typeof structure === 'string') return encodeText(structure)
   if (isBytes(structure)) return structure
-  const [[name, text] = [], ...more] = Object.entries(structure ?? {})
-  if (name === BASE64_TAG && more.length === 0 && typeof text === 'string')
-    return decodeBase64(text)
+  const [[name, text] = [], ...more] =
+    typeof structure === 'object' ? Object.entries(structure ?? {}) : []
+  if (more.length === 0 && typeof text === 'string') {
+    if (name === BASE64_TAG) return decodeBase64(text)
+    if (name === TEXT_TAG) return encodeText(text)
+  }
   return toBytes(JSON.stringify(structure, rejectInexactNumber))
 }
 
@@ -108,9 +120,23 @@ export function parseItems(text: string): readonly Item[] {
     throw new ImportError(`invalid JSON: ${(error as Error).message}`)
   }
   if (typeof all !== 'object' || all === null || Array.isArray(all))
-    throw new ImportError('the file must contain a JSON object, such as {"flags/dark":"on"}')
+    throw new ImportError('the file must contain a JSON object, such as {"flags/dark":true}')
   checkNames(text)
-  return Object.entries(all).map(([name, structure]) => decodeItem(name, structure))
+  return decodeItems(all)
+}
+
+/** Returns the items of a parsed file. */
+export function decodeItems(file: object): readonly Item[] {
+  return Object.entries(file).map(([name, structure]) => {
+    if (!isFlagdList(name, structure)) return decodeItem(name, structure)
+    throw new ImportError(
+      'this is a flagd file, but each flag needs a key of its own. Replace any "$ref" with its evaluator, and run: jq .flags FILE | quorate import - flags/',
+    )
+  })
+}
+
+function isFlagdList(name: string, structure: unknown): boolean {
+  return name === 'flags' && Object.values(structure ?? {}).some((flag) => flag?.variants)
 }
 
 /** Rejects an object that has a name twice, because `JSON.parse` silently keeps the last value. */

@@ -112,7 +112,7 @@ export async function testWorker(options: { readonly name?: string | undefined }
  * it if a test needs the app to see another client's write immediately.
  *
  * ```ts
- * await cluster.connect().put('flags/dark', 'on')
+ * await cluster.connect().put('flags/dark', 'true')
  * resetCaches()
  * ```
  */

@@ -172,7 +172,7 @@ test('exports and imports keys', async () => {
     button(page, 'Export').click(),
   ])
   const file = JSON.parse(readFileSync(await download.path(), 'utf8'))
-  expect(file).toEqual({ a: { n: 1 }, b: 'b' })
+  expect(file).toEqual({ a: { n: 1 }, b: { $text: 'b' } })
   await q.put('moved/lock', 'held', { lease: (await q.call(LeaseGrant, { TTL: 3600n })).ID })
   const buffer = Buffer.from(JSON.stringify({ ...file, b: 'other', d: 'd', lock: 'other' }))
   await page.getByLabel('Import').setInputFiles({ name: 'x.json', mimeType: '', buffer })
@@ -181,8 +181,8 @@ test('exports and imports keys', async () => {
   await page.getByRole('dialog').getByRole('button', { name: 'Import' }).click()
   await page.getByText('2 keys imported. Skipped 1 key with a lease.').waitFor()
   expect(await q.get('moved/lock').text()).toBe('held')
-  expect(await q.get('moved/b').text()).toBe('other')
-  expect(await q.get('moved/d').text()).toBe('d')
+  expect(await q.get('moved/b').text()).toBe('"other"')
+  expect(await q.get('moved/d').text()).toBe('"d"')
 })
 
 /** Opens a page whose calls the test can hold back before they reach the server. */

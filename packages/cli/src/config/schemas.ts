@@ -1,0 +1,83 @@
+/** Reads the schemas that are published in a cluster, and checks values against them. */
+import { type Client, QuorateError } from '@quorate/client'
+import { isJson } from '@quorate/client/internal'
+import { GetSchema } from '@quorate/client/rpc'
+import { PrefixSchema, SchemaError } from '../../../../src/schema/index.ts'
+import { CommandError, EXIT } from '../errors.ts'
+
+/** The maximum number of problems that an error lists. */
+const MAX_PROBLEMS = 20
+
+/** Returns a prefix's schema, and the prefixes at or below it that have one. */
+export async function readSchema(client: Client, prefix: string) {
+  const response = await client.call(GetSchema, { prefix: Buffer.from(prefix) }).catch((error) => {
+    // etcd and older releases do not have this call.
+    const codes = ['UNKNOWN', 'NOT_FOUND', 'UNIMPLEMENTED']
+    if (error instanceof QuorateError && codes.includes(error.code)) return undefined
+    throw error
+  })
+  const { schema: json = new Uint8Array(), mod_revision: revision = 0n } = response ?? {}
+  const schema = parseSchema(json)
+  const prefixes = (response?.prefixes ?? []).map((bytes) => Buffer.from(bytes).toString())
+  // As in the cluster, a malformed schema enforces nothing.
+  return { schema: schema instanceof SchemaError ? null : schema, json, revision, prefixes }
+}
+
+export function parseSchema(json: Uint8Array): PrefixSchema | SchemaError {
+  try {
+    return new PrefixSchema(json, { thorough: true })
+  } catch (error) {
+    if (error instanceof SchemaError) return error
+    throw error
+  }
+}
+
+/** Returns a function that finds the schema of a key that starts with `prefix`. */
+export async function schemaFinder(client: Client, prefix: string) {
+  const { prefixes } = await readSchema(client, splitKey(prefix).prefix)
+  const schemas = new Map<string, PrefixSchema | null>()
+  return async (key: Uint8Array) => {
+    const { prefix, name } = splitKey(Buffer.from(key).toString())
+    if (name === '' || !prefixes.includes(prefix)) return null
+    if (!schemas.has(prefix)) schemas.set(prefix, (await readSchema(client, prefix)).schema)
+    const schema = schemas.get(prefix)
+    return schema ? { schema, prefix, name } : null
+  }
+}
+
+function splitKey(key: string): { readonly prefix: string; readonly name: string } {
+  const at = key.lastIndexOf('/') + 1
+  return { prefix: key.slice(0, at), name: key.slice(at) }
+}
+
+/** Returns what is wrong with a field's value, as a list of at most one line. */
+export function problemsOf(
+  { schema, prefix }: { readonly schema: PrefixSchema; readonly prefix: string },
+  name: string,
+  value: Uint8Array,
+): string[] {
+  const issue = schema.check(name, value)
+  return issue ? [`${prefix}${[name, ...issue.path].join('.')}: ${issue.message}`] : []
+}
+
+export function formatProblems(summary: string, problems: readonly string[]): string {
+  const more = problems.length > MAX_PROBLEMS ? [`and ${problems.length - MAX_PROBLEMS} more`] : []
+  return [`${summary}:`, ...problems.slice(0, MAX_PROBLEMS), ...more].join('\n  ')
+}
+
+/** Throws if there are any problems. */
+export function rejectInvalid(problems: readonly string[]): void {
+  if (problems.length > 0)
+    throw new CommandError(
+      formatProblems('invalid values. Nothing was written', problems),
+      EXIT.badInput,
+    )
+}
+
+/** Converts untyped text to a field's JSON. A string field takes the text as it is. */
+export function textToJson(schema: PrefixSchema, name: string, text: string): Uint8Array {
+  const [json, quoted] = [Buffer.from(text), Buffer.from(JSON.stringify(text))]
+  const field = schema.fields.get(name) ?? schema.others
+  if (!isJson(text) || Object(field).type === 'string') return quoted
+  return schema.check(name, json) && !schema.check(name, quoted) ? quoted : json
+}
