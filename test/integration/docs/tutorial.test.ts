@@ -1,5 +1,5 @@
 /** Runs the tutorial's commands as they appear on the page, as far as they go without an account. */
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
@@ -81,24 +81,31 @@ test('the tutorial works from start to finish', { timeout: 900_000 }, async () =
 
   const dashboard = await browser.newPage()
   dashboard.setDefaultTimeout(SLOW.timeout)
-  await turnOnSale(dashboard, cluster + /`http:\/\/127\.0\.0\.1:2379(\/ui.*?)`/.exec(text)?.[1])
+  await turnOnSale(dashboard, `${cluster}/ui#/keys/shop/`)
   await expectShop('Sale: 20% off everything')
 
+  const typo = shell(app, next())
+  expect(await typo.exited).toBe(3)
+  expect(typo.output()).toContain(/^```text\n(.*?)^```/ms.exec(text)?.[1])
+  expect(await run(app, next())).toContain('discount = 20\n')
+
   await run(app, next())
-  await expectShop('Sale: 90% off everything')
+  await expectShop('Summer sale: 90% off everything')
   await run(app, next())
   expect(await run(app, next())).toContain('Bigger sale')
   await expectShop('Sale: 20% off everything')
 
   expect(await run(app, next())).toContain('2 passed')
-  const dryRun = next().replace(/quorate deploy|run deploy/g, (command) =>
-    command.startsWith('run') ? `${command} -- --dry-run` : `${command} --dry-run`,
-  )
-  const deployed = await run(app, dryRun)
-  expect(deployed).toContain('QUORATE_REGIONS:weur,enam,apac')
-  expect(deployed).toContain('quorate#QuorateBinding')
-  await run(app, next().replace('https://<cluster> --user root', cluster))
-  await expectShop('Regular prices')
+  const dryRun = next().replace('quorate deploy', '$& --dry-run')
+  expect(await run(app, dryRun)).toContain('QUORATE_REGIONS:weur,enam,apac')
+  // The local cluster stands in for production. It has no password to log in with.
+  const profiles = join(dir, 'config/quorate/profiles')
+  mkdirSync(profiles, { recursive: true })
+  writeFileSync(join(profiles, 'production.json'), JSON.stringify({ url: cluster }))
+  const deploy = next().replace(/.* login .* --profile production\n/, '')
+  const deployed = await run(app, deploy.replace('run deploy', '$& -- --dry-run'))
+  expect(deployed).toMatch(/The schema of shop\/ is unchanged.*quorate#QuorateBinding/s)
+  expect(await run(app, next())).toContain('Nothing to change')
   expect(blocks).toEqual([])
 })
 
@@ -112,8 +119,11 @@ test('an embedded app has seed data and a dashboard', { timeout: 600_000 }, asyn
   expect(existsSync(join(embedded, '.gitignore'))).toBe(true)
   await run(embedded, 'npx tsc')
   const { url } = await serve(embedded, 'npm run dev')
-  await run(embedded, `npx quorate --endpoints ${url}/quorate put shop/sale true`)
+  await run(embedded, `npx quorate --endpoints ${url}/quorate config set shop/ sale=true`)
   await expect.poll(async () => (await fetch(url)).text(), SLOW).toContain('Sale: 20% off')
+  expect(await run(embedded, `npx quorate --endpoints ${url}/quorate config get shop/`)).toContain(
+    '(default)',
+  )
   expect((await fetch(`${url}/quorate/ui`)).status).toBe(200)
 })
 

@@ -1,7 +1,10 @@
 /** Runs a local cluster. */
 import { once } from 'node:events'
+import { existsSync, watch } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Command } from 'commander'
+import { parseSource } from '../config/load.ts'
 import { CommandError } from '../errors.ts'
 import { readItems } from '../files/index.ts'
 import { example } from '../help.ts'
@@ -13,6 +16,7 @@ import { runCommand } from '../spawn.ts'
 
 const SEED_TIMEOUT_MS = 60_000
 const RETRY_MS = 200
+const SAVE_MS = 100
 
 export function register(program: Command): void {
   const command = program
@@ -38,7 +42,7 @@ export function register(program: Command): void {
   example(
     command,
     'quorate dev',
-    'quorate dev --seed seed.json -- wrangler dev',
+    'quorate dev --schema shop/=src/config.ts --seed seed.json -- wrangler dev',
     'quorate dev --port 4000 --regions weur,enam,apac --rtt world:weur',
   )
 }
@@ -51,6 +55,7 @@ async function runDev(args: readonly string[], app: readonly string[]): Promise<
   if (file === '-') throw usageError('--seed requires a file, and cannot read stdin')
   // Report a bad file before anything is started.
   if (typeof file === 'string') await readItems(file, undefined)
+  const schemas = (options.schemas ?? []).map(parseSchemaFlag)
   if ((app.length > 0 || process.connected) && embedsCluster())
     warn('This app embeds its own cluster, so it does not need "quorate dev" or the Vite plugin.\n')
   // The server changes both of these.
@@ -61,7 +66,7 @@ async function runDev(args: readonly string[], app: readonly string[]): Promise<
     const serverUmask = process.umask(umask)
     const exited = runCommand(words, { cwd, env, signal: stopping.signal })
     process.umask(serverUmask)
-    running = exited.catch(() => {})
+    running = Promise.allSettled([running, exited])
     return exited
   }
   const cluster = await server.clusterCommand(options, {
@@ -72,13 +77,19 @@ async function runDev(args: readonly string[], app: readonly string[]): Promise<
     },
   })
   if (cluster !== undefined) {
-    if (typeof file === 'string' && (await isUnused(cluster.url))) {
+    const cli = (...args: string[]): Promise<number> => {
       const self = [process.execPath, ...process.execArgv, process.argv[1] ?? '']
       // The user's variables may select another cluster or user.
       const env = Object.entries(process.env).filter(([name]) => !/^(QUORATE|ETCDCTL)_/.test(name))
       const flags = ['--endpoints', cluster.url, '--command-timeout', `${SEED_TIMEOUT_MS}ms`]
-      const words = [...self, ...flags, 'import', '--batches', file]
-      const code = await start(words, Object.fromEntries(env))
+      return start([...self, ...flags, ...args], Object.fromEntries(env))
+    }
+    const needsSeed = typeof file === 'string' && (await isUnused(cluster.url))
+    // A schema that cannot be published does not stop the cluster, which is needed to fix values.
+    for (const { prefix, source, directory } of schemas)
+      await runOnChange(directory, stopping.signal, () => cli('config', 'publish', prefix, source))
+    if (needsSeed) {
+      const code = await cli('import', '--batches', file)
       if (code !== 0) {
         warn('The seed may be incomplete. Fix the file, and delete the data directory to retry.\n')
         await cluster.stop(code)
@@ -90,6 +101,35 @@ async function runDev(args: readonly string[], app: readonly string[]): Promise<
     if (app.length > 0) await cluster.stop(await start(app, process.env))
   }
   await once(process, 'beforeExit')
+}
+
+function parseSchemaFlag(flag: string) {
+  const [, prefix, source] = /^((?:.*?\/)?)=(.+)$/.exec(flag) ?? []
+  if (prefix === undefined || source === undefined)
+    throw usageError('--schema requires a prefix and a file, such as shop/=src/config.ts')
+  const { file } = parseSource(source)
+  if (!existsSync(file)) throw usageError(`--schema: ${file} does not exist`)
+  return { prefix, source, directory: dirname(file) }
+}
+
+/** Runs `task` now, and again after source files in a directory change. Runs never overlap. */
+async function runOnChange(directory: string, signal: AbortSignal, task: () => Promise<unknown>) {
+  let last = task()
+  let isQueued = false
+  // A project's root has too many files to watch.
+  const recursive = !['node_modules', 'package.json'].some((name) =>
+    existsSync(join(directory, name)),
+  )
+  watch(directory, { recursive, signal, persistent: false }, (_, name) => {
+    if (isQueued || !/\.([cm]?[jt]s|json)$/.test(name ?? '')) return
+    isQueued = true
+    // An editor may save a file in several steps.
+    last = Promise.allSettled([last, sleep(SAVE_MS)]).then(() => {
+      isQueued = false
+      return signal.aborted || task()
+    })
+  }).on('error', ({ message }) => warn(`Cannot watch ${directory}: ${message}\n`))
+  await last
 }
 
 /** Reports whether no key has ever been written to the cluster. Waits for its first election. */

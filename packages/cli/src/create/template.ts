@@ -7,9 +7,16 @@ import { TEMPLATE } from './packages.ts'
 export type Variant = 'binding' | 'embedded'
 
 const DEV = {
-  binding: 'quorate dev --seed seed.json -- wrangler dev',
+  binding: 'quorate dev --schema shop/=src/config.ts --seed seed.json -- wrangler dev',
   // The empty URL disables the data center lookup, which does not apply locally.
   embedded: 'wrangler dev --var SEED:true --var QUORATE_TRACE_URL:',
+}
+
+const PUBLISH = 'quorate config publish shop/ src/config.ts --profile production'
+const DEPLOY = {
+  binding: `${PUBLISH} && wrangler deploy`,
+  // The cluster is part of the app, so the first deploy has no cluster to publish to beforehand.
+  embedded: `wrangler deploy && ${PUBLISH}`,
 }
 
 /** Copies the common files and those of the variant into `app`. */
@@ -39,7 +46,7 @@ export function writeManifest(
     name: basename(app),
     private: true,
     type: 'module',
-    scripts: { dev: DEV[variant], test: 'tsc && vitest run', deploy: 'wrangler deploy' },
+    scripts: { dev: DEV[variant], test: 'tsc && vitest run', deploy: DEPLOY[variant] },
     dependencies: { ...own, ...pinned('hono', 'zod') },
     devDependencies: {
       ...pinned('@cloudflare/workers-types', 'typescript', 'vitest', 'workerd', 'wrangler'),

@@ -16,9 +16,12 @@ export default {
     const q = connect(env.QUORATE)
     await using lock = await q.lock('app/lock')
     const outside = await q.get('secret').text().catch(() => 'denied')
-    return new Response(await q.get('app/greeting').text() + ' ' + outside)
+    return new Response(await q.get('app/greeting').json() + ' ' + outside)
   },
 }`
+
+const schemaModule = (shape: string) => `import { z } from 'zod'
+export default z.object({ ${shape} })`
 
 function createProject() {
   const cwd = temporaryDir(onTestFinished)
@@ -36,6 +39,7 @@ function createProject() {
   const filler = Object.fromEntries(Array.from({ length: 200 }, (_, i) => [`filler/${i}`, 'x']))
   const seed = { ...filler, 'app/greeting': 'hello', secret: 'x' }
   writeFileSync(join(cwd, 'seed.json'), JSON.stringify(seed))
+  writeFileSync(join(cwd, 'config.ts'), schemaModule('greeting: z.string()'))
   symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'))
   const env = {
     ...process.env,
@@ -56,7 +60,18 @@ test('an app reads seeded data through its binding, also after losing a region',
   const project = createProject()
   const wrangler = join(root, 'node_modules/wrangler/bin/wrangler.js')
   const app = ['node', wrangler, 'dev', '--ip', '127.0.0.1', '--port', '0', '--inspector-port', '0']
-  const args = [CLI, 'dev', '--port', '0', '--seed', 'seed.json', '--', ...app]
+  const args = [
+    CLI,
+    'dev',
+    '--port',
+    '0',
+    '--seed',
+    'seed.json',
+    '--schema',
+    'app/=config.ts',
+    '--',
+    ...app,
+  ]
   const child = spawn('node', args, { ...project, stdio: ['ignore', 'pipe', 'ignore'] })
   onTestFinished(() => void child.kill())
   let output = ''
@@ -65,6 +80,9 @@ test('an app reads seeded data through its binding, also after losing a region',
   await expect.poll(() => output, { timeout: 240_000 }).toMatch(READY)
   const read = async () => (await fetch(READY.exec(output)?.[1] ?? '')).text()
   await expect.poll(read, { timeout: 120_000 }).toBe('hello denied')
+  expect(output).toContain('+ app/greeting  a string')
+  writeFileSync(join(project.cwd, 'config.ts'), schemaModule('greeting: z.string(), n: z.int()'))
+  await expect.poll(() => output, { timeout: 120_000 }).toContain('+ app/n  an integer')
   expect((await node([CLI, 'fault', 'kill', 'wnam'], project)).stdout).toMatch(/m1 +wnam +killed/)
   await expect.poll(read, { timeout: 120_000 }).toBe('hello denied')
 
@@ -121,7 +139,8 @@ test('the Vite plugin keeps one cluster across a restart, and stops it with the 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { createServer } from 'vite'
 import { quorate } from ${JSON.stringify(join(root, 'packages/cli/bin/vite.js'))}
-const plugins = [quorate({ args: ['--port', '0', '--together', '--service', 'store'] })]
+const schemas = { 'app/': '../config.ts' }
+const plugins = [quorate({ schemas, args: ['--port', '0', '--together', '--service', 'store'] })]
 const server = await createServer({ root: 'web', plugins, server: { host: '127.0.0.1', port: 0 } })
 await server.listen()
 server.printUrls()
@@ -130,7 +149,8 @@ while (!existsSync('vite-registry/store')) await sleep(100)
 server.printUrls()
 await server.close()`
   // The script exits only if the cluster has stopped.
-  const { stdout } = await node(['--input-type=module', '-e', script], project)
+  const { stdout, stderr } = await node(['--input-type=module', '-e', script], project)
+  expect(stderr).toContain('The schema of app/ is now published')
   const urls = stdout.match(/(?<=Quorate: )\S+\/ui/g) ?? []
   expect(urls.length).toBeGreaterThanOrEqual(2)
   expect(new Set(urls).size).toBe(1)
@@ -139,6 +159,7 @@ await server.close()`
 test.each([
   [null, 'options must be an object'],
   [{ port: 4000 }, 'unknown option "port"'],
+  [{ schemas: 'a.ts' }, 'schemas must map prefixes to files'],
   [{ seed: true }, 'seed must be the path of a file'],
   [{ args: '--together' }, 'args must be an array of strings'],
   [{ args: ['--port', 4000] }, 'args must be an array of strings'],

@@ -56,6 +56,8 @@ export interface Options {
   readonly service: string | undefined
   /** The file that `quorate dev` imports into a new cluster. */
   readonly seed: string | undefined
+  /** The schemas that `quorate dev` publishes, each as PREFIX=FILE. */
+  readonly schemas: readonly string[] | undefined
 }
 
 /** The defaults of the project in which `quorate dev` runs. `npm start` has none. */
@@ -111,6 +113,7 @@ Your app:
 
 Only for quorate dev:
   --no-service                   Do not serve service bindings
+  --schema PREFIX=FILE           Publish this schema on start and on change (repeatable)
   --seed FILE                    Import this file if no key has ever been written
   --together                     Run all members in one process
   -- command...                  Run this command when the cluster is ready, and stop with it
@@ -230,6 +233,7 @@ export function parseOptions(
     verbose: flags.verbose ?? false,
     service: flags.service || (flags['no-service'] ? undefined : project?.boundService()),
     seed: flags.seed,
+    schemas: flags.schema,
   }
 }
 
@@ -240,7 +244,8 @@ interface OptionValue {
 
 function readFlags(argv: readonly string[], isDev: boolean) {
   const [string, boolean] = [{ type: 'string' }, { type: 'boolean' }] as const
-  const dev = { seed: string, together: boolean, 'no-service': boolean }
+  const schema = { type: 'string', multiple: true } as const
+  const dev = { schema, seed: string, together: boolean, 'no-service': boolean }
   try {
     return parseArgs({
       args: [...argv],

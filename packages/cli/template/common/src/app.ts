@@ -1,13 +1,7 @@
 import type { Client } from '@quorate/client'
 import { Hono } from 'hono'
-import { z } from 'zod'
+import { schema } from './config.ts'
 import { page } from './page.ts'
-
-/** Each field is one key, such as `shop/sale`. A field without a key has its default. */
-const schema = z.object({
-  sale: z.boolean().default(false),
-  discount: z.number().min(0).max(100).default(10),
-})
 
 /** Creates the app. `dashboardUrl` is linked from the page during local development. */
 export function createApp(q: Client, dashboardUrl?: string) {
@@ -16,12 +10,12 @@ export function createApp(q: Client, dashboardUrl?: string) {
   const app = new Hono()
 
   app.get('/', async (c) => {
-    const { sale, discount } = await config.get()
+    const { sale, discount, banner } = await config.get()
     const { hostname } = new URL(c.req.url)
     const isLocal = ['localhost', '127.0.0.1'].includes(hostname)
     // The dashboard rejects links from another site, so the link must use this page's hostname.
     const link = isLocal ? dashboardUrl?.replace('127.0.0.1', hostname) : undefined
-    return c.html(page(sale ? discount : 0, link))
+    return c.html(page(banner, sale ? discount : 0, link))
   })
 
   return app

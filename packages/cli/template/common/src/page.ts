@@ -7,7 +7,7 @@ const PRODUCTS = [
 ]
 
 /** Renders the shop. `discount` is a percentage. With `dashboardUrl`, the page updates itself. */
-export function page(discount: number, dashboardUrl?: string) {
+export function page(banner: string, discount: number, dashboardUrl?: string) {
   const rows = PRODUCTS.map(
     ({ name, price }) => html`<li>
       <span>${name}</span>
@@ -25,7 +25,7 @@ export function page(discount: number, dashboardUrl?: string) {
       <main>
         <h1>Quorum Coffee</h1>
         <p class="${discount > 0 ? 'sale' : ''}">
-          ${discount > 0 ? `Sale: ${discount}% off everything` : 'Regular prices'}
+          ${discount > 0 ? `${banner}: ${discount}% off everything` : 'Regular prices'}
         </p>
         <ul>${rows}</ul>
       </main>
@@ -39,8 +39,8 @@ function dollars(amount: number): string {
 
 function developmentFooter(dashboardUrl: string) {
   return html`<footer>
-      Turn on <code>shop/sale</code> in the
-      <a href="${dashboardUrl}#/keys/shop/" target="_blank">dashboard</a>.
+      Turn on the sale in the
+      <a href="${dashboardUrl}" target="_blank">dashboard</a>.
     </footer>
     <script type="module">
       for (;;) {

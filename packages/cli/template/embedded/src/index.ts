@@ -5,6 +5,7 @@ import { createQuorate } from 'quorate'
 import { dashboard } from 'quorate/dashboard'
 import seed from '../seed.json' with { type: 'json' }
 import { createApp } from './app.ts'
+import { schemaJson } from './config.ts'
 
 // The Durable Object class that stores the replicas.
 export { QuorateMember } from 'quorate'
@@ -13,19 +14,22 @@ const quorate = createQuorate(env, { path: '/quorate', dashboard })
 const q = connect(quorate.binding)
 const app = new Hono()
 
-// In local development, the first request imports seed.json into a new cluster.
-let needsSeed = env.SEED === 'true'
+// In local development, the first request after a reload publishes the schema. In a new cluster, it
+// also imports seed.json.
+let needsSetup = env.SEED === 'true'
 app.use(async (_, next) => {
-  if (needsSeed && (await q.getAll({ prefix: 'shop/' })).revision === 1n) {
-    const puts = Object.entries(seed).map(([key, value]) =>
-      op.put(key, typeof value === 'string' ? value : JSON.stringify(value)),
-    )
-    await q
-      .txn()
-      .then(...puts)
-      .commit()
+  if (needsSetup) {
+    const key = '_quorate/schemas/shop/'
+    const isNew = (await q.getAll({ prefix: 'shop/' })).revision === 1n
+    if ((await q.get(key))?.text() !== schemaJson()) await q.put(key, schemaJson())
+    const puts = Object.entries(seed).map(([key, value]) => op.put(key, JSON.stringify(value)))
+    if (isNew)
+      await q
+        .txn()
+        .then(...puts)
+        .commit()
   }
-  needsSeed = false
+  needsSetup = false
   await next()
 })
 
