@@ -155,7 +155,11 @@ async function get(prefix: string, field: string | undefined, _: Options, comman
     const { value, note = 'not set' } = rows.find(({ name }) => name === field) ?? {}
     if (value === undefined) throw new CommandError(`${prefix}${field} is ${note}`)
     const text = typeof value === 'string' ? value : JSON.stringify(value)
-    return show(command, { simple: () => `${text}\n`, json: () => value })
+    return show(command, {
+      simple: () => `${text}\n`,
+      json: () => value,
+      rows: () => [{ name: field, value: text }],
+    })
   }
   show(command, {
     simple: () =>

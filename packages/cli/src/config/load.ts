@@ -1,4 +1,5 @@
 /** Loads a schema from an app's code, or from a JSON Schema file. */
+import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { CommandError, EXIT } from '../errors.ts'
@@ -35,6 +36,7 @@ export async function loadSchema(source: string): Promise<LoadedSchema> {
     work().catch((error: unknown) =>
       Promise.reject(fail(String(Object(error).message ?? error), advice)),
     )
+  if (!existsSync(file)) throw fail('no such file')
   if (/\.json$/i.test(file)) {
     return attempt(async () => ({
       json: Buffer.from(JSON.stringify(JSON.parse(await readFile(file, 'utf8')))),
