@@ -13,17 +13,26 @@ export function licenses(inputs: readonly string[]): string {
   return [...packages]
     .sort()
     .map((path) => {
-      const { name, version } = JSON.parse(readFileSync(join(root, path, 'package.json'), 'utf8'))
+      const manifest = JSON.parse(readFileSync(join(root, path, 'package.json'), 'utf8'))
+      const { name, version } = manifest
       const [license] = globSync('{LICEN[CS]E,licen[cs]e}*', { cwd: join(root, path) })
       const terms =
         license === undefined
           ? licenseFromHeaders(inputs.filter((file) => file.startsWith(`${path}/`))) ||
-            licenseFromHeaders(globSync(`${path}/**/*.js`, { cwd: root }))
+            licenseFromHeaders(globSync(`${path}/**/*.js`, { cwd: root })) ||
+            licenseFromManifest(manifest)
           : readFileSync(join(root, path, license), 'utf8').trim()
       if (terms === '') throw new Error(`no license text found for ${name}`)
       return `${name} ${version}\n\n${terms}\n`
     })
     .join(`\n${'-'.repeat(80)}\n\n`)
+}
+
+/** Returns the standard text for a package that only declares the MIT license and its author. */
+function licenseFromManifest({ license, author }: Record<string, unknown>): string {
+  if (license !== 'MIT' || typeof author !== 'string') return ''
+  const terms = readFileSync(join(root, 'scripts/mit-license.txt'), 'utf8').trim()
+  return `MIT License\n\nCopyright (c) ${author}\n\n${terms}`
 }
 
 /** Extracts the license from file headers, for packages that have no license file. */
