@@ -69,6 +69,7 @@ const built = join(packageDir, 'dist/assets.js')
 /** The build inputs that are checked for changes. */
 const SOURCES = [
   'packages/{ui,client}/{src,scripts}/**',
+  'src/schema/**',
   OPENAPI,
   LOGO,
   'node_modules/.package-lock.json',

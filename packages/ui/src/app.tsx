@@ -1,4 +1,5 @@
 /** The dashboard: the shell, and the page for the current route. */
+import { Start } from './config/prefixes.tsx'
 import { KeysView } from './keys/keys-view.tsx'
 import { Overview } from './overview/overview.tsx'
 import { PageHeader } from './parts/layout.tsx'
@@ -9,6 +10,7 @@ import { Connection } from './shell/connection.tsx'
 import { Shell } from './shell/shell.tsx'
 
 const AccessView = lazy(async () => (await import('./access/access-view.tsx')).AccessView)
+const ConfigPage = lazy(async () => (await import('./config/config-page.tsx')).ConfigPage)
 const ChangesPage = lazy(async () => (await import('./changes/pages.tsx')).ChangesPage)
 const RevisionPage = lazy(async () => (await import('./changes/pages.tsx')).RevisionPage)
 const ClusterView = lazy(async () => (await import('./cluster/cluster-view.tsx')).ClusterView)
@@ -32,6 +34,14 @@ export function App() {
 
 function Page({ session, route }: { readonly session: Session; readonly route: Route }) {
   switch (route.page) {
+    case 'start':
+      return (
+        <Start session={session}>
+          <Overview session={session} />
+        </Start>
+      )
+    case 'config':
+      return <ConfigPage session={session} prefix={route.prefix} query={route.query ?? ''} />
     case 'keys':
     case 'key':
       return <KeysView session={session} />

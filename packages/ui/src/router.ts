@@ -23,12 +23,13 @@ function parseRevision(text: string | null): bigint | undefined {
 
 export function hrefOf(route: Route): string {
   switch (route.page) {
-    case 'overview':
+    case 'start':
       return '#/'
+    case 'config':
     case 'keys': {
       const search = route.query ? [String(new URLSearchParams({ q: route.query }))] : []
-      if (route.isCreating) search.push('new')
-      return `#/keys/${encodeKey(route.prefix)}${search.length > 0 ? '?' : ''}${search.join('&')}`
+      if (route.page === 'keys' && route.isCreating) search.push('new')
+      return `#/${route.page}/${encodeKey(route.prefix)}${search.length > 0 ? '?' : ''}${search.join('&')}`
     }
     case 'key':
       return `#/key/${encodeKey(route.key)}${route.revision ? `?revision=${route.revision}` : ''}`
@@ -45,11 +46,11 @@ function parseRoute(hash: string): Route {
   const [, name = '', rest = '', search = ''] = /^#?\/?([^/?]*)\/?([^?]*)\??(.*)$/s.exec(hash) ?? []
   const parameters = new URLSearchParams(search)
   const key = decodeKey(rest)
-  if (name === '') return { page: 'overview' }
-  if (name === 'keys') {
-    const query = parameters.get('q') ?? ''
+  if (name === '') return { page: 'start' }
+  const query = parameters.get('q') ?? ''
+  if (name === 'config') return { page: 'config', prefix: key, query }
+  if (name === 'keys')
     return { page: 'keys', prefix: key, query, isCreating: parameters.has('new') }
-  }
   if (name === 'changes') return { page: 'changes', prefix: key }
   const revision = parseRevision(name === 'revision' ? rest : parameters.get('revision'))
   if (name === 'key' && key !== '')

@@ -78,7 +78,7 @@ const KEEP_ALIVE_MS = 100_000
  */
 export function keepAlive({ client }: Session): () => void {
   const use = () => {
-    const isWriting = document.querySelector('.editor') !== null
+    const isWriting = document.querySelector('.editor, .save-bar') !== null
     // The shell's polls report an outage, and an expired token ends the session.
     if (!document.hidden || isWriting) client.call(Status, {}).catch(() => {})
   }

@@ -112,9 +112,10 @@ function describeWait({ members, remainingMs }: SettleProgress): string {
 function describeSettled(unconfirmed: readonly string[]): Status {
   const text =
     unconfirmed.length === 0
-      ? 'Settled. Every reader sees this change.'
-      : `Settled without ${unconfirmed.join(', ')}. Every reader sees this change, or knows that its data is stale.`
-  return { phase: 'done', text }
+      ? 'Settled. Older values have expired in every region.'
+      : `Settled without ${unconfirmed.join(', ')}. Older values there are marked as stale.`
+  // Settling does not show what an app does with a value.
+  return { phase: 'done', text: `${text} An app skips a change that it finds invalid.` }
 }
 
 function describeFailure(error: unknown): Status {

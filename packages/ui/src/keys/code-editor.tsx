@@ -18,6 +18,7 @@ const COLORS = HighlightStyle.define([
   { tag: tags.comment, color: 'var(--faint)' },
 ])
 
+const MIN_HEIGHT = 'var(--editor-height, 180px)'
 const THEME = EditorView.theme({
   '&': {
     maxHeight: '60vh',
@@ -28,10 +29,10 @@ const THEME = EditorView.theme({
   },
   '&.cm-editor.cm-focused': { outline: '2px solid var(--accent)', outlineOffset: '-1px' },
   '.cm-scroller': { font: 'var(--text-mono) / 1.6 var(--mono)', overflow: 'auto' },
-  '.cm-content': { minHeight: '180px', padding: '10px 0', caretColor: 'var(--text)' },
+  '.cm-content': { minHeight: MIN_HEIGHT, padding: '10px 0', caretColor: 'var(--text)' },
   '.cm-lineNumbers .cm-gutterElement': { padding: '0 8px 0 12px' },
   '.cm-gutters': {
-    minHeight: '180px',
+    minHeight: MIN_HEIGHT,
     color: 'var(--faint)',
     background: 'var(--subtle)',
     border: 'none',
@@ -88,12 +89,14 @@ export interface CodeEditorProps {
   /** The initial text. It is read again only when the format changes. */
   readonly text: string
   readonly as: Format
+  /** The accessible name. */
+  readonly label?: string
   readonly takesFocus: boolean
   readonly onChange: (text: string) => void
 }
 
 export function CodeEditor(props: CodeEditorProps) {
-  const { text, as } = props
+  const { text, as, label = `Value as ${as}` } = props
   const host = useRef<HTMLDivElement>(null)
   const latest = useRef(props)
   latest.current = props
@@ -106,7 +109,7 @@ export function CodeEditor(props: CodeEditorProps) {
     const extensions = [
       EditorState.lineSeparator.of(lineBreak),
       EditorView.clipboardInputFilter.of((pasted) => pasted.replace(/\r?\n/g, lineBreak)),
-      EditorView.contentAttributes.of({ 'aria-label': `Value as ${as}`, tabindex: '0' }),
+      EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
       EditorView.updateListener.of(({ docChanged, state }) => {
         if (docChanged) latest.current.onChange(state.sliceDoc())
       }),

@@ -15,15 +15,21 @@ export interface Draft {
   readonly name?: string
 }
 
-const drafts = new Map<string, Draft>()
+const drafts = new Map<string, unknown>()
 
 const confirmUnload = (event: Event) => event.preventDefault()
 
-/** Returns the user's draft of a key, or of a new key in a folder, and a function to replace it. */
-export function useDraft({ user }: Session, kind: 'key' | 'folder', raw: Raw) {
+/** Returns the user's draft of a key, a new key in a folder or a form, and a function to set it. */
+export function useDraft<T extends object = Draft>(
+  { user }: Session,
+  kind: 'key' | 'folder' | 'form',
+  raw: Raw,
+) {
   const id = JSON.stringify([user, kind, raw])
-  const [draft, setDraft] = useState(drafts.get(id) ?? null)
-  const replace = (next: Draft | null) => {
+  const latest = () => (drafts.get(id) ?? null) as T | null
+  const [draft, setDraft] = useState(latest)
+  const replace = (change: T | null | ((latest: T | null) => T | null)) => {
+    const next = typeof change === 'function' ? change(latest()) : change
     if (next === null) drafts.delete(id)
     else drafts.set(id, next)
     if (drafts.size > 0) addEventListener('beforeunload', confirmUnload)

@@ -13,6 +13,7 @@ import { Fragment } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { describeSkipped, Skipped } from '../changes/skipped.tsx'
 import { trackChange } from '../changes/track-change.tsx'
+import { FormLink } from '../config/prefixes.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { downloadFile, fileTimestamp } from '../parts/download.ts'
@@ -129,6 +130,7 @@ export function FolderHeader({ session, raw }: FolderHeaderProps) {
           />
         )}
       </Heading>
+      <FormLink session={session} raw={raw} />
       <p class="note" role="status">
         {status}
       </p>

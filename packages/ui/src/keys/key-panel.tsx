@@ -4,6 +4,7 @@ import { History, KeyRound, Pencil, Trash2 } from 'lucide'
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { Timeline } from '../changes/timeline.tsx'
 import { trackChange } from '../changes/track-change.tsx'
+import { FormLink } from '../config/prefixes.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { Facts } from '../parts/facts.tsx'
@@ -91,6 +92,7 @@ export function KeyPanel({ session, raw }: KeyPanelProps) {
           />
         )}
       </Heading>
+      <FormLink session={session} raw={raw} />
       {error !== null && <Failure>{error}</Failure>}
       {isStale && (
         <p class="note stale">This value may be out of date. It updates when a quorum responds.</p>

@@ -1,6 +1,6 @@
 /** Turns errors into messages that tell the user what to do. */
 import { QuorateError } from '@quorate/client'
-import type { Reason } from '../reason.ts'
+import { hasReason, type Reason } from '../reason.ts'
 
 const LOG_IN = 'You need to log in. Reload the page.'
 const WRONG_PASSWORD = 'Incorrect username or password.'
@@ -39,6 +39,8 @@ export function describeError(error: unknown): string {
       ? ' The change may have been applied anyway, so check before you retry.'
       : ''
   if (advice !== undefined) return advice + unknown
+  if (hasReason(error, 'invalidValue', 'invalidSchema'))
+    return error.message.replace(/^quorate: invalid/, 'Invalid')
   if (error.code === 'UNAVAILABLE' || error.code === 'DEADLINE_EXCEEDED')
     return `The cluster is unavailable (${error.message}). Try again in a moment.${unknown}`
   return error.message + unknown

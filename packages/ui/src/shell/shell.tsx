@@ -9,7 +9,7 @@ import { Sidebar, type SidebarProps, sectionOf } from './sidebar.tsx'
 
 export function Shell(props: SidebarProps & { readonly children: ComponentChildren }) {
   const { session, route, onLogOut, children } = props
-  const title = sectionOf(route)?.title ?? 'Page not found'
+  const title = sectionOf(route)?.title ?? (route.page === 'start' ? 'Dashboard' : 'Page not found')
   const cluster = useClusterPolls(session)
   const main = useRef<HTMLElement>(null)
   const focusPage = () => main.current?.focus({ preventScroll: true })

@@ -6,6 +6,7 @@ import {
   LogOut,
   Menu as MenuIcon,
   Server,
+  SlidersHorizontal,
   Timer,
   Users,
   Wrench,
@@ -20,6 +21,7 @@ import { Switcher } from './switcher.tsx'
 import { ThemeMenu } from './theme.tsx'
 
 const LINKS = [
+  { title: 'Configuration', icon: SlidersHorizontal, to: { page: 'config', prefix: '' } },
   { title: 'Overview', icon: LayoutDashboard, to: { page: 'overview' } },
   { title: 'Keys', icon: KeyRound, to: { page: 'keys', prefix: '' } },
   { title: 'Changes', icon: History, to: { page: 'changes', prefix: '' } },

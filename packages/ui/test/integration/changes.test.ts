@@ -18,7 +18,7 @@ async function undo(page: Page, revision: bigint): Promise<void> {
 async function waitUntilSettled(page: Page): Promise<void> {
   await expect
     .poll(() => toastTexts(page), { timeout: 90_000 })
-    .toContain('Settled. Every reader sees this change.')
+    .toContain('Settled. Older values have expired in every region.')
 }
 
 /** Opens a page that uses HTTP, and passes the calls to one RPC to `handler`. */

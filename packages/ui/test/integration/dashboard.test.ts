@@ -18,6 +18,7 @@ import { addUser, createCluster, deploy, OWNER, REPLICA, ROOT_PASSWORD } from '.
 import {
   axeViolations,
   button,
+  checkLooks,
   fastForwardUntil,
   key,
   logIn,
@@ -230,13 +231,6 @@ test('shows a lock’s holder and the leases of its waiters', async () => {
   await next.release()
 })
 
-/** Lists the elements that extend past the window's right edge, or that scroll sideways. */
-const OVERFLOWING = `[...document.querySelectorAll('html, .card, .wide, .pin, button, h1')]
-  .filter((element) => element.checkVisibility() && !element.matches('.skip'))
-  .filter((element) => element.getBoundingClientRect().right > innerWidth + 1 ||
-    (element.matches('html, .wide:has(.records)') && element.scrollWidth > element.clientWidth + 1))
-  .map((element) => element.outerHTML.slice(0, 100))`
-
 /** Each kind of user, with the cluster that it logs in to. */
 const VISITORS = [
   { title: 'root', user: 'root', isRoot: true, cluster: { url, q } },
@@ -259,8 +253,11 @@ const PAGES: Record<
   Route['page'],
   readonly [hash: string, check: (visit: Visit) => Promise<void>]
 > = {
+  start: ['', ({ page }) => page.waitForURL('**/ui#/overview')],
+  // config.test.ts covers the forms.
+  config: ['config/', ({ page }) => shows(page, 'No configuration yet')],
   overview: [
-    '',
+    'overview',
     async ({ page, isRoot }) => {
       for (const text of ['Healthy', 'Read replica', 'A first key']) await shows(page, text)
       await page.getByRole('list', { name: 'Members on the map' }).getByText(REPLICA).waitFor()
@@ -324,20 +321,6 @@ test.each(VISITORS)(
     }
   },
 )
-
-/** Checks that a page passes axe in both themes, and fits on a phone. */
-async function checkLooks(page: Page, name: string): Promise<void> {
-  const background = () => page.evaluate('getComputedStyle(document.body).backgroundColor')
-  const light = await background()
-  expect(await axeViolations(page), name).toEqual([])
-  await page.emulateMedia({ colorScheme: 'dark' })
-  await page.setViewportSize({ width: 390, height: 800 })
-  expect(await background()).not.toBe(light)
-  expect(await axeViolations(page), name).toEqual([])
-  await expect.poll(() => page.evaluate(OVERFLOWING), { message: name }).toEqual([])
-  await page.emulateMedia({ colorScheme: 'light' })
-  await page.setViewportSize({ width: 1280, height: 720 })
-}
 
 test('has an accessible editor, and dialogs that return the focus', async () => {
   await q.put('a', '{}')

@@ -150,6 +150,28 @@ export async function axeViolations(page: Page): Promise<string[]> {
   const { violations } = (await page.evaluate('axe.run()')) as AxeResults
   return violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)
 }
+
+/** Lists the elements that extend past the window's right edge, or that scroll sideways. */
+const OVERFLOWING = `[...document.querySelectorAll('html, .card, .wide, .pin, button, h1')]
+  .filter((element) => element.checkVisibility() && !element.matches('.skip'))
+  .filter((element) => element.getBoundingClientRect().right > innerWidth + 1 ||
+    (element.matches('html, .wide:has(.records)') && element.scrollWidth > element.clientWidth + 1))
+  .map((element) => element.outerHTML.slice(0, 100))`
+
+/** Checks that a page passes axe in both themes, and fits on a phone. */
+export async function checkLooks(page: Page, name: string): Promise<void> {
+  const background = () => page.evaluate('getComputedStyle(document.body).backgroundColor')
+  const light = await background()
+  expect(await axeViolations(page), name).toEqual([])
+  await page.emulateMedia({ colorScheme: 'dark' })
+  await page.setViewportSize({ width: 390, height: 800 })
+  expect(await background()).not.toBe(light)
+  expect(await axeViolations(page), name).toEqual([])
+  await expect.poll(() => page.evaluate(OVERFLOWING), { message: name }).toEqual([])
+  await page.emulateMedia({ colorScheme: 'light' })
+  await page.setViewportSize({ width: 1280, height: 720 })
+}
+
 export const key = (page: Page, name: string) =>
   page.getByRole('table').getByRole('link', { name, exact: true }).first()
 export const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })

@@ -1,0 +1,194 @@
+/** One field or record of a form. */
+import { Braces, History, Trash2, Undo2 } from 'lucide'
+import { useId, useRef, useState } from 'preact/hooks'
+import { describeSchema } from '../../../../src/schema/index.ts'
+import { type Raw, shortName } from '../keys/raw.ts'
+import { Icon } from '../parts/icon.tsx'
+import { Badge } from '../parts/layout.tsx'
+import { Menu } from '../parts/menu.tsx'
+import { Preformatted } from '../parts/preformatted.tsx'
+import { navigate } from '../router.ts'
+import { Control, JsonControl } from './controls.tsx'
+import { compact, type Edit, type Field } from './fields.ts'
+import { fromInput, hasControls, kindOf, toInput } from './json-text.ts'
+
+const MAX_QUOTED_CHARS = 60
+
+export interface FieldRowProps {
+  readonly field: Field
+  readonly prefix: Raw
+  readonly mayEdit: boolean
+  /** Whether the configuration is invalid without this key. Null if that is not known. */
+  readonly isRequired: boolean | null
+  /** Null discards the edit. */
+  readonly onEdit: (edit: Edit | null) => void
+}
+
+/** Describes a value in a few words, as its control shows it. */
+export function describeValue({ schema }: Field, text: string): string {
+  const json = compact(text)
+  const words = kindOf(schema) === 'switch' ? { true: 'On', false: 'Off' } : {}
+  const word = Object.entries({ ...words, '""': 'empty', '[]': 'empty' }).find(
+    ([of]) => of === json,
+  )
+  const full = word?.[1] ?? json
+  return full.length > MAX_QUOTED_CHARS ? `${full.slice(0, MAX_QUOTED_CHARS)}…` : full
+}
+
+const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
+
+export function FieldRow(props: FieldRowProps) {
+  const { field, prefix, mayEdit, isRequired, onEdit } = props
+  const { name, title, kind, schema, stored, edit, text, fallback, issue } = field
+  const notesId = useId()
+  const [wantsJson, setWantsJson] = useState(false)
+  const shown = text ?? fallback
+  const fits = hasControls(schema, shown)
+  // The JSON editor stays while the user types, even once the value fits the other controls.
+  const typed = useRef<string | null>(null)
+  const isJson = wantsJson || !fits || (shown !== null && typed.current === compact(shown))
+  const set = (next: string | null) => onEdit({ base: edit?.base ?? stored, text: next })
+  const hasTitle = title.toLowerCase() !== shortName(name).toLowerCase()
+  const label = title !== shortName(name) ? `${title} (${shortName(name)})` : title
+  const control = { schema, text: shown, label, errorAt: issue?.path, notesId }
+  const isRemoved = kind !== 'declared' && text === null
+  const onTyped = (next: string) => {
+    typed.current = next
+    set(next)
+  }
+  const toggleJson = () => {
+    typed.current = null
+    setWantsJson(!isJson)
+  }
+  const showHistory = () => navigate({ page: 'key', key: prefix + name })
+  const mayRemove = mayEdit && text !== null && fallback === null && isRequired === false
+  const remove = {
+    title: kind === 'declared' ? 'Clear' : 'Remove',
+    icon: Trash2,
+    isDangerous: true,
+  }
+  const items = [
+    { title: 'View history', icon: History, onSelect: showHistory },
+    mayEdit &&
+      fits && {
+        title: `Edit as ${isJson ? 'a form' : 'JSON'}`,
+        icon: Braces,
+        onSelect: toggleJson,
+      },
+    mayRemove && { ...remove, onSelect: () => set(null) },
+  ].filter((item) => item !== false)
+  return (
+    // biome-ignore lint/a11y/useSemanticElements: a fieldset would disable the menu as well.
+    <div class={`field ${kind}${edit ? ' edited' : ''}`} role="group" aria-label={title}>
+      <div class="field-name">
+        <h3>
+          {title} {hasTitle && <code class="hint">{shortName(name)}</code>} <Status {...props} />
+        </h3>
+        {kind === 'declared' && schema.description && <p class="hint">{schema.description}</p>}
+      </div>
+      <fieldset disabled={!mayEdit}>
+        {isRemoved ? null : kind === 'stray' || (isJson && !mayEdit) ? (
+          <Preformatted>{shown ?? 'Not set'}</Preformatted>
+        ) : isJson ? (
+          <JsonControl {...control} onChange={onTyped} />
+        ) : (
+          <Control {...control} onChange={set} />
+        )}
+        <Notes {...props} id={notesId} set={set} />
+      </fieldset>
+      <div class="field-actions">
+        {edit && (
+          <button
+            type="button"
+            class="ghost square"
+            title="Undo this edit"
+            onClick={() => onEdit(null)}
+          >
+            <Icon of={Undo2} />
+          </button>
+        )}
+        <Menu label={`Actions for ${title}`} items={items} />
+      </div>
+      {edit && field.hasConflict && <Conflict {...props} edit={edit} />}
+    </div>
+  )
+}
+
+function Status({ field, isRequired }: FieldRowProps) {
+  const { kind, stored, edit, text, fallback, issue } = field
+  if (edit && kind !== 'declared' && text === null) return <Badge tone="danger">Removed</Badge>
+  if (edit && kind === 'record' && stored.text === null) return <Badge tone="good">New</Badge>
+  if (edit) return <Badge tone="accent">Edited</Badge>
+  if (issue) return kind === 'stray' ? null : <Badge tone="danger">Invalid</Badge>
+  return text === null && fallback === null && isRequired && <Badge tone="warning">Required</Badge>
+}
+
+interface NotesProps extends FieldRowProps {
+  readonly id: string
+  readonly set: (text: string | null) => void
+}
+
+/** The error or the limits, the default, and the ways back. */
+function Notes({ field, mayEdit, id, set }: NotesProps) {
+  const { kind, schema, text, fallback, issue } = field
+  const control = kindOf(schema)
+  // The control already shows the type.
+  const [, limits] =
+    /^an? (?:number|integer|string|list) (?:of |that )?(.+)/.exec(describeSchema(schema)) ?? []
+  const action = (title: string, onClick: () => void, label = title) =>
+    mayEdit && (
+      <button type="button" class="link" aria-label={label} onClick={onClick}>
+        {title}
+      </button>
+    )
+  // Such as a string that was stored without its quotes, or a number that was stored with them.
+  const converted =
+    text !== null && /^(number|text)$/.test(control) && fromInput(control, toInput(text))
+  const mayConvert =
+    issue && converted && converted !== text && converted.startsWith('"') === (control === 'text')
+  const location = issue?.path.map((part) =>
+    /^\d+$/.test(part) ? `item ${Number(part) + 1}` : part,
+  )
+  return (
+    <div class="field-notes" id={id}>
+      <p class="field-error" aria-live="polite">
+        {issue && capitalize([location?.join(', '), issue.message].filter(Boolean).join(': '))}
+      </p>
+      {!issue && kind === 'declared' && limits && <span>{capitalize(limits)}</span>}
+      {fallback !== null && (
+        <span>
+          {text === null ? 'Using the default' : `Default: ${describeValue(field, fallback)}`}
+        </span>
+      )}
+      {mayConvert &&
+        action(`Convert to ${control === 'text' ? 'text' : 'a number'}`, () => set(converted))}
+      {fallback !== null && text !== null && action('Reset', () => set(null), 'Reset to default')}
+      {kind === 'stray' && text !== null && action('Remove', () => set(null))}
+    </div>
+  )
+}
+
+function Conflict({ field, edit, onEdit }: FieldRowProps & { readonly edit: Edit }) {
+  const { stored } = field
+  return (
+    <div class="field-conflict bar" role="alert">
+      <p class="space">
+        While you were editing, someone{' '}
+        {stored.text === null ? (
+          'removed this value'
+        ) : (
+          <>
+            set this to <b>{describeValue(field, stored.text)}</b>
+          </>
+        )}
+        .
+      </p>
+      <button type="button" class="small" onClick={() => onEdit(null)}>
+        Use theirs
+      </button>
+      <button type="button" class="small" onClick={() => onEdit({ ...edit, base: stored })}>
+        Keep mine
+      </button>
+    </div>
+  )
+}

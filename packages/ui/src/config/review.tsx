@@ -1,0 +1,129 @@
+/** Shows a form's edits as one diff, and saves them in one transaction. */
+import { op } from '@quorate/client'
+import { ArrowRight } from 'lucide'
+import { useMemo, useState } from 'preact/hooks'
+import { MAX_TXN_OPS } from '../../../../src/limits/requests.ts'
+import { Diff } from '../changes/diff.tsx'
+import { trackChange } from '../changes/track-change.tsx'
+import { type Raw, shortName, toBytes } from '../keys/raw.ts'
+import { ConfirmDialog } from '../parts/dialog.tsx'
+import { Icon } from '../parts/icon.tsx'
+import { clusterName, type Session } from '../session.ts'
+import { describeValue } from './field-row.tsx'
+import { type Field, modRevision } from './fields.ts'
+
+const CONFLICT =
+  'Nothing was saved, because someone else has changed one of these values. Your edits are kept: go back to the form to choose.'
+
+export const countChanges = ({ length }: readonly Field[], adjective = ''): string =>
+  `${length} ${adjective}${length === 1 ? 'change' : 'changes'}`
+
+/** Returns why the edits cannot be saved, or null if they can. */
+export function obstacleOf(edited: readonly Field[]): string | null {
+  const conflict = edited.find(({ hasConflict }) => hasConflict)
+  if (conflict) return `Someone else has changed ${conflict.title}. Choose which value to keep.`
+  const invalid = edited.find(({ issue }) => issue)
+  if (invalid) return `Fix ${invalid.title} before you save.`
+  return edited.length > MAX_TXN_OPS ? `You can save up to ${MAX_TXN_OPS} changes at once.` : null
+}
+
+export interface ReviewProps {
+  readonly session: Session
+  readonly prefix: Raw
+  readonly edited: readonly Field[]
+  readonly onSaved: (saved: readonly Field[], revision: bigint) => void
+  /** The form's values or schema may be out of date. */
+  readonly onFailed: () => void
+  readonly onClose: () => void
+}
+
+export function Review({ session, prefix, onSaved, onFailed, onClose, ...props }: ReviewProps) {
+  // Live changes must not alter what the user is reviewing. The transaction detects them.
+  const [edited] = useState(props.edited)
+  const [message, setMessage] = useState('')
+  const save = async () => {
+    let transaction = session.client.txn()
+    const writes = edited.map(({ name, stored, text }) => {
+      const key = toBytes(prefix + name)
+      transaction = transaction.and(key, 'mod', '==', modRevision(stored))
+      return text === null ? op.delete(key) : op.put(key, text, { lease: stored.lease })
+    })
+    try {
+      const { succeeded, revision } = await transaction.then(...writes).commit({ message })
+      if (!succeeded) throw new Error(CONFLICT)
+      onSaved(edited, revision)
+      trackChange(session, revision, `Saved ${countChanges(edited)}`)
+    } catch (error) {
+      onFailed()
+      throw error
+    }
+  }
+  return (
+    <ConfirmDialog
+      title={`Review ${countChanges(edited)}`}
+      action="Save"
+      onConfirm={save}
+      onClose={onClose}
+    >
+      <div class="rollback-preview">
+        <p class="hint">
+          {edited.length > 1 ? 'These changes take effect together' : 'This change takes effect'} in{' '}
+          {prefix !== '' && (
+            <>
+              <code>{shortName(prefix)}</code> on{' '}
+            </>
+          )}
+          the {clusterName} cluster.
+        </p>
+        {/* biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users need to scroll it. */}
+        <div class="planned" tabIndex={0}>
+          {edited.map((field) => (
+            <FieldDiff key={field.name} field={field} />
+          ))}
+        </div>
+      </div>
+      <label>
+        Reason (optional)
+        <input
+          autofocus
+          value={message}
+          placeholder="Shown in the history, next to your name"
+          onInput={(event) => setMessage(event.currentTarget.value)}
+        />
+      </label>
+    </ConfirmDialog>
+  )
+}
+
+function FieldDiff({ field }: { readonly field: Field }) {
+  const { title, stored, text, fallback } = field
+  const sides = [stored.text ?? fallback, text ?? fallback]
+  const [from = null, to = null] = useMemo(
+    () => sides.map((side) => (side === null ? null : new TextEncoder().encode(side))),
+    [field],
+  )
+  const isInline = sides.every((side) => /^(?![[{])[^\p{C}]{0,40}$/u.test(side ?? ''))
+  const describe = (own: string | null) =>
+    own !== null
+      ? describeValue(field, own)
+      : fallback === null
+        ? 'not set'
+        : `${describeValue(field, fallback)} (default)`
+  return (
+    <div class="key-change">
+      <div class="bar">
+        <b class="space">{title}</b>
+        {isInline ? (
+          <span class="inline-diff">
+            <del>{describe(stored.text)}</del>
+            <Icon of={ArrowRight} />
+            <ins>{describe(text)}</ins>
+          </span>
+        ) : (
+          text === null && <span class="hint">{to ? 'Reset to default' : 'Removed'}</span>
+        )}
+      </div>
+      {!isInline && <Diff from={from} to={to} />}
+    </div>
+  )
+}

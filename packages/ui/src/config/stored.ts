@@ -1,0 +1,116 @@
+/** Reads and follows the schema of a prefix and the values of its fields. */
+import type { Entry } from '@quorate/client'
+import { GetSchema } from '@quorate/client/rpc'
+import { useEffect, useState } from 'preact/hooks'
+import { PrefixSchema, SCHEMA_KEY_PREFIX, type ValueIssue } from '../../../../src/schema/index.ts'
+import { spanOfScope } from '../changes/scope.ts'
+import { prefixEnd, type Raw, toBytes, toRaw } from '../keys/raw.ts'
+import { follow, readableSpans, toClientRange } from '../keys/read.ts'
+import { describeError } from '../parts/describe-error.ts'
+import { type LoadFailure, useRetry } from '../parts/retry.ts'
+import type { Session } from '../session.ts'
+
+const KEYS_PER_READ = 500
+/** A form keeps all values in memory. */
+const MAX_BYTES = 32 * 1024 * 1024
+
+/** The last write to a field. */
+export interface Stored {
+  /** Null if the field has no key. */
+  readonly text: string | null
+  readonly revision: bigint
+  readonly lease: bigint
+  readonly issue: ValueIssue | null
+}
+
+export const ABSENT: Stored = { text: null, revision: 0n, lease: 0n, issue: null }
+
+export interface Configuration {
+  readonly schema: PrefixSchema
+  /** By the field's name within the prefix. */
+  readonly values: Map<Raw, Stored>
+}
+
+type Written = Pick<Entry, 'value' | 'lease'>
+
+export const textOf = (name: Raw): string => new TextDecoder().decode(toBytes(name))
+export const isFieldName = (name: string): boolean => name !== '' && !name.includes('/')
+
+/** Records a write, or with null a delete, unless a later one is known. */
+function record(config: Configuration, name: Raw, revision: bigint, entry: Written | null): void {
+  if (!isFieldName(name) || revision <= (config.values.get(name)?.revision ?? 0n)) return
+  const stored = entry && {
+    text: new TextDecoder().decode(entry.value),
+    lease: entry.lease,
+    issue: config.schema.check(textOf(name), entry.value),
+  }
+  config.values.set(name, { ...ABSENT, ...stored, revision })
+}
+
+async function load(session: Session, prefix: Raw, signal: AbortSignal) {
+  const { client } = session
+  const response = await client.call(GetSchema, { prefix: toBytes(prefix) }, { signal })
+  if (response.schema.length === 0) throw new Error('This prefix has no valid schema.')
+  const revision = response.header?.revision ?? 0n
+  const schema = new PrefixSchema(response.schema, { thorough: true })
+  const config: Configuration = { schema, values: new Map() }
+  let bytes = 0
+  for (const { from: first, to } of readableSpans(session, spanOfScope({ prefix })))
+    for (let from: Raw | null = first; from !== null && (to === null || from < to); ) {
+      const options = { limit: KEYS_PER_READ, revision, signal }
+      const entries = await client.getAll(toClientRange({ from, to }), options)
+      let name = ''
+      for (const entry of entries) {
+        name = toRaw(entry.keyBytes).slice(prefix.length)
+        bytes += entry.keyBytes.length + entry.value.length
+        record(config, name, entry.revision, entry)
+      }
+      if (bytes > MAX_BYTES) throw new Error('This is too large for a form. Use the Keys page.')
+      if (entries.count <= entries.length) break
+      // The keys in a subfolder are not fields.
+      const folder = name.slice(0, name.indexOf('/') + 1)
+      from = folder === '' ? `${prefix}${name}\0` : prefixEnd(prefix + folder)
+    }
+  return { config, revision }
+}
+
+/** Returns the configuration, which is null while it loads. The prefix must not change. */
+export function useConfiguration(session: Session, prefix: Raw) {
+  const [{ config }, setState] = useState<{ config: Configuration | null }>({ config: null })
+  const [failure, setFailure] = useState<LoadFailure | null>(null)
+  const [reloads, setReloads] = useState(0)
+  const retries = useRetry(failure)
+  const reload = () => setReloads((count) => count + 1)
+  useEffect(() => {
+    const controller = new AbortController()
+    const { signal } = controller
+    const run = async () => {
+      const { config, revision } = await load(session, prefix, signal)
+      signal.throwIfAborted()
+      setState({ config })
+      setFailure(null)
+      const options = { signal, startRevision: revision + 1n }
+      const fields = follow(session, spanOfScope({ prefix }), options, (changes) => {
+        for (const { keyBytes, revision, entry } of changes) {
+          const name = toRaw(keyBytes).slice(prefix.length)
+          record(config, name, revision, entry)
+          // The cluster accepted it, so the schema may be newer. Not every user may watch that.
+          if (config.values.get(name)?.issue) reload()
+        }
+        if (!signal.aborted) setState({ config })
+      })
+      const schemaKey = spanOfScope({ key: SCHEMA_KEY_PREFIX + prefix })
+      const schema = follow(session, schemaKey, options, ({ length }) => length > 0 && reload())
+      await Promise.all([fields, schema])
+    }
+    run().catch((thrown) => signal.aborted || setFailure({ message: describeError(thrown) }))
+    return () => controller.abort()
+  }, [session, retries, reloads])
+  /** Shows the user's own write, whose response can arrive before the watch reports it. */
+  const onWritten = (name: Raw, revision: bigint, entry: Written | null) =>
+    setState(({ config }) => {
+      if (config !== null) record(config, name, revision, entry)
+      return { config }
+    })
+  return { config, failure, reload, onWritten }
+}
