@@ -12,12 +12,30 @@ import type { Session } from '../session.ts'
 const REFRESH_MS = 1000
 /** Loading more pages than this drops the newest one. A page holds about 1 MiB at most. */
 const MAX_PAGES = 10
+/** The reads that one filtered page may take, and the revisions in each read after the first. */
+const MAX_SCANS = 10
+const SCAN_REVISIONS = 200
+
+export interface Filter {
+  /** A part of the user's name, or ''. */
+  readonly author: string
+  /** Includes revisions that changed only keys with a lease, such as locks. */
+  readonly showsLeased: boolean
+}
+
+function matches({ user, changes }: HistoryRevision, { author, showsLeased }: Filter): boolean {
+  return (
+    (user ?? '').toLowerCase().includes(author.toLowerCase()) &&
+    (showsLeased ||
+      changes.some(({ entry, previous }) => entry?.lease === 0n || previous?.lease === 0n))
+  )
+}
 
 /**
  * Follows the newest page of a range's history. Loading an older page pauses the updates, so that
- * the list does not move while the user reads it. The range must not change.
+ * the list does not move while the user reads it. The range and the filter must not change.
  */
-export function useHistory(session: Session, range: Span, limit: number) {
+export function useHistory(session: Session, range: Span, limit: number, filter: Filter) {
   const [pages, setPages] = useState<readonly HistoryPage[]>([])
   const [isPaused, setPaused] = useState(false)
   const [hasNewer, setHasNewer] = useState(false)
@@ -29,8 +47,8 @@ export function useHistory(session: Session, range: Span, limit: number) {
     const controller = new AbortController()
     const { signal } = controller
     const follow = async () => {
-      for (;;) {
-        const latest = await readHistory(session, range, { limit, signal })
+      for (let latest: HistoryPage | undefined; ; ) {
+        latest = await readMatches(session, range, { limit, signal }, filter, latest)
         signal.throwIfAborted()
         setPages([latest])
         setFailure(null)
@@ -40,7 +58,7 @@ export function useHistory(session: Session, range: Span, limit: number) {
       }
     }
     const append = async (maxRevision: bigint) => {
-      const page = await readHistory(session, range, { limit, maxRevision, signal })
+      const page = await readMatches(session, range, { limit, maxRevision, signal }, filter)
       signal.throwIfAborted()
       // Every page keeps the revision up to which the list is complete.
       const revision = pages[0]?.revision ?? page.revision
@@ -74,6 +92,38 @@ interface PageOptions {
   readonly keysOnly?: boolean
   readonly maxRevision?: bigint
   readonly signal?: AbortSignal
+}
+
+/**
+ * Reads one page of the revisions that match. The cluster cannot filter, so a page may end early.
+ * It reuses the `known` previous result, so that an update reads only the new revisions.
+ */
+async function readMatches(
+  session: Session,
+  range: Span,
+  options: PageOptions,
+  filter: Filter,
+  known?: HistoryPage,
+): Promise<HistoryPage> {
+  const first = await readHistory(session, range, options)
+  const found: HistoryRevision[] = []
+  let { revisions, next } = first
+  for (let scans = 1; ; scans++) {
+    found.push(...revisions.filter((entry) => matches(entry, filter)))
+    if (next === null || found.length >= options.limit) break
+    const maxRevision = next
+    const isKnown = known && (known.next ?? 0n) < next && next <= known.revision
+    if (isKnown && known.compactRevision === first.compactRevision) {
+      found.push(...known.revisions.filter(({ revision }) => revision <= maxRevision))
+      next = known.next
+      break
+    }
+    if (scans === MAX_SCANS) break
+    const scan = { ...options, maxRevision, limit: SCAN_REVISIONS }
+    ;({ revisions, next } = await readHistory(session, range, scan))
+  }
+  const { limit } = options
+  return { ...first, revisions: found.slice(0, limit), next: found[limit]?.revision ?? next }
 }
 
 /** Reads one page, merged from all readable parts of the range. */

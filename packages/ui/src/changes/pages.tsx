@@ -36,9 +36,17 @@ export function ChangesPage({ session, prefix }: { session: Session; prefix: Raw
     if (prefix !== applied.current) setTyped(null)
     applied.current = null
   }, [prefix])
+  const [typedAuthor, setTypedAuthor] = useState('')
+  const [author, setAuthor] = useState('')
+  useEffect(() => {
+    const timer = setTimeout(() => setAuthor(typedAuthor.trim()), TYPING_MS)
+    return () => clearTimeout(timer)
+  }, [typedAuthor])
+  const [showsLeased, setShowsLeased] = useState(false)
   return (
     <div class="page changes-page">
-      <PageHeader title="Changes" description="Who changed what and when, newest first.">
+      <PageHeader title="Changes" description="Who changed what and when, newest first." />
+      <div class="bar filters">
         <input
           type="search"
           aria-label="Filter by key prefix"
@@ -48,8 +56,25 @@ export function ChangesPage({ session, prefix }: { session: Session; prefix: Raw
           value={typed ?? formatKey(prefix)}
           onInput={(event) => setTyped(event.currentTarget.value)}
         />
-      </PageHeader>
-      <Timeline session={session} keys={{ prefix }} />
+        <input
+          type="search"
+          aria-label="Filter by author"
+          placeholder="Filter by author"
+          autocapitalize="off"
+          spellcheck={false}
+          value={typedAuthor}
+          onInput={(event) => setTypedAuthor(event.currentTarget.value)}
+        />
+        <label class="check" title="Such as locks and service registrations">
+          <input
+            type="checkbox"
+            checked={showsLeased}
+            onChange={() => setShowsLeased(!showsLeased)}
+          />
+          Show keys with a lease
+        </label>
+      </div>
+      <Timeline session={session} keys={{ prefix }} filter={{ author, showsLeased }} />
     </div>
   )
 }

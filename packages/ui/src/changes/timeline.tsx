@@ -7,7 +7,7 @@ import { Failure } from '../parts/dialog.tsx'
 import { Icon } from '../parts/icon.tsx'
 import { EmptyState } from '../parts/layout.tsx'
 import type { Session } from '../session.ts'
-import { useHistory } from './history.ts'
+import { type Filter, useHistory } from './history.ts'
 import { Revision } from './revision.tsx'
 import { RollbackDialog, type RollbackTarget } from './rollback-dialog.tsx'
 import { covers, describeScope, type Scope, spanOfScope } from './scope.ts'
@@ -17,6 +17,8 @@ export interface TimelineProps {
   readonly keys: Scope
   /** The number of revisions per page. */
   readonly limit?: number
+  /** By default, only the history of a single key includes changes with a lease. */
+  readonly filter?: Filter
   /** Omits days, diffs, actions and paging. */
   readonly compact?: boolean
 }
@@ -24,11 +26,12 @@ export interface TimelineProps {
 export function Timeline(props: TimelineProps) {
   if (readableSpans(props.session, spanOfScope(props.keys)).length === 0)
     return <EmptyState icon={Lock} title="You do not have permission to see these changes" />
-  return <Revisions key={JSON.stringify(props.keys)} {...props} />
+  return <Revisions key={JSON.stringify([props.keys, props.filter])} {...props} />
 }
 
-function Revisions({ session, keys, limit = 25, compact = false }: TimelineProps) {
-  const history = useHistory(session, spanOfScope(keys), limit)
+function Revisions({ session, keys, limit = 25, compact = false, ...props }: TimelineProps) {
+  const { filter = { author: '', showsLeased: 'key' in keys } } = props
+  const history = useHistory(session, spanOfScope(keys), limit, filter)
   const { pages, failure, isPaused, setLive } = history
   const [target, setTarget] = useState<RollbackTarget | null>(null)
   const top = useRef<HTMLDivElement>(null)
@@ -46,9 +49,7 @@ function Revisions({ session, keys, limit = 25, compact = false }: TimelineProps
     />
   )
   const empty = entries.length === 0 && (
-    <EmptyState icon={History} title="No changes yet">
-      <p>Changes to {describeScope(keys)} appear here as they happen.</p>
-    </EmptyState>
+    <NoChanges keys={keys} filter={filter} hasOlder={next !== null} />
   )
   if (compact)
     return (
@@ -100,6 +101,19 @@ function Revisions({ session, keys, limit = 25, compact = false }: TimelineProps
       )}
       {target && <RollbackDialog session={session} {...target} onClose={() => setTarget(null)} />}
     </div>
+  )
+}
+
+function NoChanges(props: { keys: Scope; filter: Filter; hasOlder: boolean }) {
+  const { keys, filter, hasOlder } = props
+  return (
+    <EmptyState icon={History} title={hasOlder ? 'No recent changes' : 'No changes yet'}>
+      <p>
+        Changes to {describeScope(keys)}
+        {filter.author && ' by this author'} appear here as they happen.
+        {!filter.showsLeased && ' Keys with a lease are hidden.'}
+      </p>
+    </EmptyState>
   )
 }
 

@@ -1,9 +1,9 @@
 /** The timeline, rollback and settle progress in a browser. */
 import type { Page, Route } from 'playwright-core'
 import { expect, test, vi } from 'vitest'
-import { op } from '../../../client/src/index.ts'
+import { connect, op } from '../../../client/src/index.ts'
 import * as rpc from '../../../client/src/rpc.ts'
-import { addUser, deploy } from './deployment.ts'
+import { addUser, deploy, passwordOf } from './deployment.ts'
 import { axeViolations, button, openPage, toastTexts, useBrowser, waitForToast } from './pages.ts'
 
 const { url, q } = await deploy()
@@ -120,6 +120,25 @@ test('filters by prefix, appends older changes, and then announces new ones', as
   await button(page, 'Show the latest changes').click()
   await page.getByRole('link', { name: 'many/new' }).waitFor()
   expect(await page.getByRole('article').count()).toBe(25)
+})
+
+test('hides keys with a lease unless asked, and filters by author', async () => {
+  const app = connect({ url, session: false, username: 'app', password: passwordOf('app') })
+  await app.put('noisy/a', '1', { message: 'By the app' })
+  await q.put('noisy/b', '1', { message: 'By root' })
+  const { ID: lease } = await q.call(rpc.LeaseGrant, { TTL: 3600n })
+  await Promise.all(Array.from({ length: 30 }, (_, i) => q.put(`noisy/lock${i}`, '', { lease })))
+  const page = await openPage(`${url}/ui#/changes/noisy/`)
+  const subjects = () =>
+    expect.poll(() => page.locator('.subject').allTextContents(), { timeout: 90_000 })
+  await subjects().toEqual(['By root', 'By the app'])
+  await q.call(rpc.LeaseRevoke, { ID: lease })
+  await q.delete('noisy/b')
+  await subjects().toEqual(['Deleted 1 key', 'By root', 'By the app'])
+  await page.getByLabel('Show keys with a lease').check()
+  await subjects().toContain('Lease revoked')
+  await page.getByLabel('Filter by author').fill('APP')
+  await subjects().toEqual(['By the app'])
 })
 
 test('names the member that a change waits for, and settles without it', async () => {
