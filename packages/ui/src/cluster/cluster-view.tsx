@@ -7,6 +7,7 @@ import { WriteChart } from './chart.tsx'
 import { LeaderChanges } from './leader-changes.tsx'
 import { Members } from './members.tsx'
 import { useCluster } from './poll.ts'
+import { Spending } from './spending.tsx'
 import { Summary } from './summary.tsx'
 
 export function ClusterView({ session }: { readonly session: Session }) {
@@ -25,6 +26,11 @@ export function ClusterView({ session }: { readonly session: Session }) {
           <Card title="Writes per second" description="Measured while the dashboard is open.">
             <WriteChart polls={polls} />
           </Card>
+          {cluster.members.some(({ vitals }) => vitals !== null) && (
+            <Card title="Estimated cost">
+              <Spending bill={cluster.bill} />
+            </Card>
+          )}
           {session.isRoot && <LeaderChanges session={session} cluster={cluster} />}
         </>
       )}

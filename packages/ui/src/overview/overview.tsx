@@ -1,12 +1,10 @@
-/** The start page: health, regions, recent changes and cost. */
+/** The cluster at a glance: health, regions and recent changes. */
 import { Range } from '@quorate/client/rpc'
 import { useEffect, useState } from 'preact/hooks'
 import { covers } from '../changes/scope.ts'
-import { stateLabels, WorldMap } from '../cluster/map.tsx'
+import { WorldMap } from '../cluster/map.tsx'
 import { type ClusterInfo, useCluster } from '../cluster/poll.ts'
 import { REGIONS } from '../cluster/regions.ts'
-import { Spending } from '../cluster/spending.tsx'
-import { Summary } from '../cluster/summary.tsx'
 import { Badge, Card, PageHeader } from '../parts/layout.tsx'
 import { lazy } from '../parts/lazy.tsx'
 import { hrefOf } from '../router.ts'
@@ -42,18 +40,10 @@ export function Overview({ session }: { readonly session: Session }) {
         {problem === undefined && error === null && isHealthy && <Badge tone="good">Healthy</Badge>}
       </PageHeader>
       {isEmpty && <FirstStep user={session.user} />}
-      {cluster !== undefined && <Summary cluster={cluster} />}
       {cluster === undefined && error === null && <p class="loading">Loading…</p>}
       {cluster !== undefined && (
         <div class="overview">
-          <div>
-            <Regions cluster={cluster} />
-            {cluster.members.some(({ vitals }) => vitals !== null) && (
-              <Card title="Estimated cost">
-                <Spending bill={cluster.bill} />
-              </Card>
-            )}
-          </div>
+          <Regions cluster={cluster} />
           <Card
             title="Recent changes"
             actions={
@@ -88,8 +78,11 @@ function Regions({ cluster }: { readonly cluster: ClusterInfo }) {
               {REGIONS[member.region]?.title ?? 'Automatic placement'}
             </span>
             <span class="hint">
-              {member.isReplica ? 'Read replica' : member.name}
-              {stateLabels(member).map((label) => label !== 'replica' && `, ${label}`)}
+              {member.status === null
+                ? 'Not reachable'
+                : member.isReplica
+                  ? 'Read replica'
+                  : 'Online'}
             </span>
           </li>
         ))}

@@ -258,10 +258,9 @@ const PAGES: Record<
   config: ['config/', ({ page }) => shows(page, 'No configuration yet')],
   overview: [
     'overview',
-    async ({ page, isRoot }) => {
+    async ({ page }) => {
       for (const text of ['Healthy', 'Read replica', 'A first key']) await shows(page, text)
       await page.getByRole('list', { name: 'Members on the map' }).getByText(REPLICA).waitFor()
-      if (isRoot) await shows(page, 'Estimated cost')
     },
   ],
   keys: ['keys/looks/', ({ page }) => page.getByRole('row', { name: /^limits .* root/ }).waitFor()],
@@ -273,7 +272,9 @@ const PAGES: Record<
     async ({ page, isRoot }) => {
       await page.getByRole('row', { name: new RegExp(`^${REPLICA} oc replica`) }).waitFor()
       await shows(page, '3 of 3')
-      if (isRoot) for (const text of ['RTT from leader', 'Leader changes']) await shows(page, text)
+      if (isRoot)
+        for (const text of ['RTT from leader', 'Leader changes', 'Estimated cost'])
+          await shows(page, text)
       expect(await button(page, 'Add member').count()).toBe(isRoot ? 1 : 0)
     },
   ],
