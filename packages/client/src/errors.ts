@@ -107,7 +107,7 @@ export class QuorateError extends Error {
  *   await q.put('flags/checkout', 'off', { settle: true })
  * } catch (error) {
  *   if (!(error instanceof SettleError)) throw error
- *   console.log(`still waiting for ${error.missing.join(', ')}`)
+ *   console.warn(error.message)
  *   await q.settle(error.revision)
  * }
  * ```
@@ -135,8 +135,8 @@ export function serverError(
 }
 
 /** Returns the error for a response with status 200 that lacks what a cluster always sends. */
-export function foreignResponseError(): QuorateError {
-  return new QuorateError('UNKNOWN', 'the response did not come from the cluster')
+export function foreignResponseError(outcome: ErrorOutcome = 'not done'): QuorateError {
+  return new QuorateError('UNKNOWN', 'the response did not come from the cluster', { outcome })
 }
 
 /** Reports whether the cluster returned `error` in order to reduce its load. */

@@ -376,7 +376,7 @@ describe('an outage', () => {
     expect(await reader({}, q).read()).toBe('on')
   })
 
-  test('a reader without a copy waits for recovery, and forgets an old outage', async () => {
+  test('a reader without a copy waits for recovery', async () => {
     const server = Object.assign(cluster('on'), {
       fault: connectionRefused as () => undefined | Promise<never>,
     })
@@ -386,6 +386,37 @@ describe('an outage', () => {
     setTimeout(() => Object.assign(server, { fault: () => undefined, latency: 10 }), 3000)
     expect(await early.read()).toMatch(/^on after [34]\d{3}$/)
     expect(await late.readAt(200_000)).toBe('on after 10')
+  })
+
+  test('a quiet reader that fails closed tries briefly before it throws', async () => {
+    const { server, readAt } = await outage({ maxStale: 10_000 })
+    expect(await readAt(10_000)).toBe('DEADLINE_EXCEEDED after 15000')
+    for (let ms = 26_000; ms < 200_000; ms += 1000)
+      expect(await readAt(ms)).toBe('DEADLINE_EXCEEDED')
+    expect(await readAt(240_000)).toBe('DEADLINE_EXCEEDED after 2000')
+    Object.assign(server, { fault: () => undefined, latency: 10 })
+    expect(await readAt(270_000)).toBe('on after 10')
+  })
+
+  test('a failure that no read has noticed does not make a much later read stale', async () => {
+    const { server, readAt } = await outage({}, connectionRefused)
+    expect(await readAt(5000)).toBe('on')
+    Object.assign(server, { fault: () => undefined, latency: 10 })
+    expect(await readAt(20_000)).toBe('on after 10')
+  })
+
+  test('a slow cold start does not make the next read stale', async () => {
+    const server = Object.assign(cluster('on'), { latency: 2500, lifetime: 5000 })
+    const { readAt } = reader()
+    expect(await readAt(0)).toBe('on after 2500')
+    server.latency = 10
+    expect(await readAt(6000)).toBe('on after 10')
+  })
+
+  test('errors that are slow to arrive delay a quiet reader once', async () => {
+    const { readAt } = await outage({}, () => delay(500).then(connectionRefused))
+    expect(await readAt(20_000)).toBe('stale on after 1000')
+    expect(await readAt(60_000)).toBe('stale on')
   })
 
   test('the fallback applies only until there is a copy', async () => {
@@ -431,6 +462,13 @@ describe('an outage', () => {
     expect(await reader({ fallback }).read()).toBe('stale bundled')
   })
 
+  test('a lockout is an outage, because other callers or an outage can cause it', async () => {
+    const body = { code: 8, message: 'quorate: too many authentication attempts: retry later' }
+    const init = { status: 429, headers: { 'quorate-reason': 'tooManyAttempts' } }
+    const { readAt } = await outage({}, async () => Response.json(body, init))
+    expect(await readAt(10_000)).toBe('stale on')
+  })
+
   test('a denied permission is an error until a fresh response, whatever follows', async () => {
     const { server, readAt } = await outage({ fallback }, denied)
     expect(await readAt(5000)).toBe('on')
@@ -471,8 +509,8 @@ describe('an outage', () => {
   })
 
   test.each([
-    ['tooManyRequests', shed('tooManyRequests'), 8],
-    ['overloaded', shed('overloaded'), 8],
+    ['tooManyRequests', shed('tooManyRequests'), 4],
+    ['overloaded', shed('overloaded'), 4],
     ['no connection', connectionRefused, 38],
     ['no response', silence, 36],
   ])('a busy reader backs off after %s', async (_, fault, maxCalls) => {
@@ -613,6 +651,16 @@ describe('the shared cache', () => {
     vi.spyOn(crypto.subtle, 'digest').mockResolvedValue(new ArrayBuffer(1))
     cluster('on')
     expect(await sharing({ fallback }).read()).toBe('on after 1000')
+  })
+
+  test('a read that waits for another isolate’s slow call gets its result in time', async () => {
+    sharedCache()
+    vi.spyOn(crypto.subtle, 'digest').mockResolvedValue(new ArrayBuffer(1))
+    vi.spyOn(Math, 'random').mockReturnValue(0.5)
+    const server = Object.assign(cluster('on'), { latency: 1100 })
+    void sharing().flags.getAll()
+    expect(await sharing({ fallback }).readAt(10)).toMatch(/^on after 1\d{3}$/)
+    expect(server.calls).toHaveLength(1)
   })
 
   test('a stale response is shared, but not as fresh', async () => {
