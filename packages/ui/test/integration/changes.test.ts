@@ -180,8 +180,9 @@ test('does not report a change as settled when only an earlier one has settled',
   await undo(page, b.revision)
   await button(page, 'Undo').click()
   const later = await callFor(b.revision + 2n)
-  await earlier.fulfill({ json: { header: {}, complete: true } })
-  await later.fulfill({ json: { header: {}, complete: true, wait_ms: 300_000 } })
+  const json = { header: {}, members: [{ ID: '1', name: 'm1', reached: true }], complete: true }
+  await earlier.fulfill({ json })
+  await later.fulfill({ json: { ...json, wait_ms: 300_000 } })
   await page.getByText('Cached copies expire within 300 s').waitFor()
   expect(await toastTexts(page)).not.toContain('Settled.')
 })
