@@ -50,7 +50,9 @@ async function serve(cwd: string, code: string) {
 
 async function turnOnSale(page: Page, url: string): Promise<void> {
   await page.goto(url)
-  await page.getByRole('switch', { name: /sale/ }).click()
+  await page.getByRole('switch', { name: /sale/i }).click()
+  await page.getByRole('button', { name: 'Review and save' }).click()
+  await page.getByRole('button', { name: 'Save', exact: true }).click()
 }
 
 test('the tutorial works from start to finish', { timeout: 900_000 }, async () => {
@@ -81,7 +83,7 @@ test('the tutorial works from start to finish', { timeout: 900_000 }, async () =
 
   const dashboard = await browser.newPage()
   dashboard.setDefaultTimeout(SLOW.timeout)
-  await turnOnSale(dashboard, `${cluster}/ui#/keys/shop/`)
+  await turnOnSale(dashboard, `${cluster}/ui`)
   await expectShop('Sale: 20% off everything')
 
   const typo = shell(app, next())
