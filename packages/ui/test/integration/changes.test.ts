@@ -1,9 +1,9 @@
 /** The timeline, rollback and settle progress in a browser. */
 import type { Page, Route } from 'playwright-core'
 import { expect, test, vi } from 'vitest'
-import { op } from '../../../client/src/index.ts'
+import { connect, op } from '../../../client/src/index.ts'
 import * as rpc from '../../../client/src/rpc.ts'
-import { addUser, deploy } from './deployment.ts'
+import { addUser, deploy, passwordOf } from './deployment.ts'
 import { axeViolations, button, openPage, toastTexts, useBrowser, waitForToast } from './pages.ts'
 
 const { url, q } = await deploy()
@@ -18,7 +18,7 @@ async function undo(page: Page, revision: bigint): Promise<void> {
 async function waitUntilSettled(page: Page): Promise<void> {
   await expect
     .poll(() => toastTexts(page), { timeout: 90_000 })
-    .toContain('Settled. Every reader sees this change.')
+    .toContain('Settled. Older values have expired in every region.')
 }
 
 /** Opens a page that uses HTTP, and passes the calls to one RPC to `handler`. */
@@ -122,6 +122,25 @@ test('filters by prefix, appends older changes, and then announces new ones', as
   expect(await page.getByRole('article').count()).toBe(25)
 })
 
+test('hides keys with a lease unless asked, and filters by author', async () => {
+  const app = connect({ url, session: false, username: 'app', password: passwordOf('app') })
+  await app.put('noisy/a', '1', { message: 'By the app' })
+  await q.put('noisy/b', '1', { message: 'By root' })
+  const { ID: lease } = await q.call(rpc.LeaseGrant, { TTL: 3600n })
+  await Promise.all(Array.from({ length: 30 }, (_, i) => q.put(`noisy/lock${i}`, '', { lease })))
+  const page = await openPage(`${url}/ui#/changes/noisy/`)
+  const subjects = () =>
+    expect.poll(() => page.locator('.subject').allTextContents(), { timeout: 90_000 })
+  await subjects().toEqual(['By root', 'By the app'])
+  await q.call(rpc.LeaseRevoke, { ID: lease })
+  await q.delete('noisy/b')
+  await subjects().toEqual(['Deleted 1 key', 'By root', 'By the app'])
+  await page.getByLabel('Show keys with a lease').check()
+  await subjects().toContain('Lease revoked')
+  await page.getByLabel('Filter by author').fill('APP')
+  await subjects().toEqual(['By the app'])
+})
+
 test('names the member that a change waits for, and settles without it', async () => {
   const { revision } = await q.put('down/a', '1')
   const members = [
@@ -161,8 +180,9 @@ test('does not report a change as settled when only an earlier one has settled',
   await undo(page, b.revision)
   await button(page, 'Undo').click()
   const later = await callFor(b.revision + 2n)
-  await earlier.fulfill({ json: { header: {}, complete: true } })
-  await later.fulfill({ json: { header: {}, complete: true, wait_ms: 300_000 } })
+  const json = { header: {}, members: [{ ID: '1', name: 'm1', reached: true }], complete: true }
+  await earlier.fulfill({ json })
+  await later.fulfill({ json: { ...json, wait_ms: 300_000 } })
   await page.getByText('Cached copies expire within 300 s').waitFor()
   expect(await toastTexts(page)).not.toContain('Settled.')
 })
