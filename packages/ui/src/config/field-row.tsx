@@ -10,7 +10,7 @@ import { Preformatted } from '../parts/preformatted.tsx'
 import { navigate } from '../router.ts'
 import { Control, JsonControl } from './controls.tsx'
 import { compact, type Edit, type Field } from './fields.ts'
-import { fromInput, hasControls, kindOf, toInput } from './json-text.ts'
+import { convert, hasControls, kindOf } from './json-text.ts'
 
 const MAX_QUOTED_CHARS = 60
 
@@ -141,26 +141,27 @@ function Notes({ field, mayEdit, id, set }: NotesProps) {
         {title}
       </button>
     )
-  // Such as a string that was stored without its quotes, or a number that was stored with them.
-  const converted =
-    text !== null && /^(number|text)$/.test(control) && fromInput(control, toInput(text))
-  const mayConvert =
-    issue && converted && converted !== text && converted.startsWith('"') === (control === 'text')
+  const converted = issue && text !== null ? convert(control, text) : null
+  // The cluster's message asks for quotes, which a text box would store as part of the text.
+  const message =
+    converted && control === 'text' ? 'the stored value is not a JSON string' : issue?.message
   const location = issue?.path.map((part) =>
     /^\d+$/.test(part) ? `item ${Number(part) + 1}` : part,
   )
   return (
     <div class="field-notes" id={id}>
       <p class="field-error" aria-live="polite">
-        {issue && capitalize([location?.join(', '), issue.message].filter(Boolean).join(': '))}
+        {issue && capitalize([location?.join(', '), message].filter(Boolean).join(': '))}
       </p>
-      {!issue && kind === 'declared' && limits && <span>{capitalize(limits)}</span>}
+      {!issue && kind === 'declared' && control !== 'json' && limits && (
+        <span>{capitalize(limits)}</span>
+      )}
       {fallback !== null && (
         <span>
           {text === null ? 'Using the default' : `Default: ${describeValue(field, fallback)}`}
         </span>
       )}
-      {mayConvert &&
+      {converted &&
         action(`Convert to ${control === 'text' ? 'text' : 'a number'}`, () => set(converted))}
       {fallback !== null && text !== null && action('Reset', () => set(null), 'Reset to default')}
       {kind === 'stray' && text !== null && action('Remove', () => set(null))}

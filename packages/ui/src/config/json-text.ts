@@ -86,6 +86,13 @@ export function fromInput(kind: Kind, typed: string): string {
   return kind === 'number' && NUMBER.test(typed.trim()) ? typed.trim() : JSON.stringify(typed)
 }
 
+/** Repairs a string that lacks its quotes, or a number that has them. Returns null otherwise. */
+export function convert(kind: Kind, text: string): string | null {
+  const typed = toInput(text)
+  if (typed === text) return kind === 'text' ? JSON.stringify(text) : null
+  return kind === 'number' && NUMBER.test(typed) ? typed : null
+}
+
 /** Returns the value that a new record or list item starts with. */
 export function initialOf(schema: SchemaObject): string {
   const { properties = {}, required = [], minimum = 0 } = schema

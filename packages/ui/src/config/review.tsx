@@ -87,7 +87,7 @@ export function Review({ session, prefix, onSaved, onFailed, onClose, ...props }
         <input
           autofocus
           value={message}
-          placeholder="Shown in the history, next to your name"
+          placeholder="Shown in the history"
           onInput={(event) => setMessage(event.currentTarget.value)}
         />
       </label>
@@ -111,8 +111,8 @@ function FieldDiff({ field }: { readonly field: Field }) {
         : `${describeValue(field, fallback)} (default)`
   return (
     <div class="key-change">
-      <div class="bar">
-        <b class="space">{title}</b>
+      <div class="bar field-diff">
+        <b>{title}</b>
         {isInline ? (
           <span class="inline-diff">
             <del>{describe(stored.text)}</del>

@@ -49,7 +49,7 @@ test('validates as the user types, repairs stored values, and saves all edits at
   await publish('shop/', { properties })
   await addUser(q, 'maria', { shop: 'READWRITE' })
   const page = await openPage(`${url}/ui`, { user: 'maria', errors: ['invalidValue'] })
-  await field(page, 'banner').getByText('A string needs double quotes').waitFor()
+  await field(page, 'banner').getByText('The stored value is not a JSON string').waitFor()
   await input(page, 'discount').fill('25%')
   await page.getByText('Expected an integer from 0 to 90, received "25%"').waitFor()
   expect(await button(page, 'Review and save').isDisabled()).toBe(true)
@@ -84,6 +84,9 @@ test('validates as the user types, repairs stored values, and saves all edits at
   // Only the form checks patterns.
   await input(page, 'banner').fill('Sale!')
   await page.getByText('Fix banner before you save.').waitFor()
+  await page.goto(`${url}/ui#/revision/${last?.revision}`)
+  await button(page, 'Undo the change to shop/banner').click()
+  await page.getByText(/^Invalid value for "shop\/banner"/).waitFor()
   await page.goto(`${url}/ui#/key/shop/discount`)
   await button(page, 'Edit').click()
   await page.getByLabel('Value as text').fill('95')
