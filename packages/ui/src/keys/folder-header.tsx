@@ -87,7 +87,7 @@ export function FolderHeader({ session, raw }: FolderHeaderProps) {
   const mayDelete = raw !== '' && session.writable.some(covers) && session.readable.some(covers)
   return (
     <>
-      <Heading raw={raw} kind="folder">
+      <Heading raw={raw}>
         <a class="button" href={hrefOf({ page: 'changes', prefix: raw })}>
           <Icon of={History} />
           History

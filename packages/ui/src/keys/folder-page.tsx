@@ -60,7 +60,7 @@ export function FolderPage(props: FolderPageProps) {
   if (readableSpans(session, { from: prefix, to: prefixEnd(prefix) }).length === 0)
     return (
       <>
-        <Heading raw={prefix} kind="folder" />
+        <Heading raw={prefix} />
         <Card>
           <EmptyState icon={Lock} title="No access">
             <p>You do not have permission to read any keys{prefix && ' in this folder'}.</p>

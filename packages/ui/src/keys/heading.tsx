@@ -9,14 +9,13 @@ const MAX_BREADCRUMBS = 12
 
 export interface HeadingProps {
   readonly raw: Raw
-  readonly kind: 'folder' | 'key'
   /** Replaces the name, for a page within the folder. */
   readonly title?: string
   /** The page's actions. */
   readonly children?: ComponentChildren
 }
 
-export function Heading({ raw, kind, title, children }: HeadingProps) {
+export function Heading({ raw, title, children }: HeadingProps) {
   if (raw === '' && title === undefined)
     return (
       <PageHeader title="Keys" description="A live view of the data. Slashes form folders.">
@@ -29,7 +28,7 @@ export function Heading({ raw, kind, title, children }: HeadingProps) {
     end > 0 && folders.length < MAX_BREADCRUMBS;
     end = raw.indexOf('/', end) + 1
   )
-    if (kind === 'key' || title !== undefined || end < raw.length) folders.push(raw.slice(0, end))
+    if (title !== undefined || end < raw.length) folders.push(raw.slice(0, end))
   return (
     <div>
       <nav class="breadcrumbs" aria-label="Folders">

@@ -77,7 +77,7 @@ export function KeyPanel({ session, raw }: KeyPanelProps) {
   const [toDelete, setToDelete] = useState<Entry | null>(null)
   return (
     <>
-      <Heading raw={raw} kind="key">
+      <Heading raw={raw}>
         {entry && mayWrite(session, raw) && (
           <Menu
             label="Key actions"
@@ -145,7 +145,7 @@ export function PastValue({
   }, [session])
   return (
     <>
-      <Heading raw={raw} kind="key" />
+      <Heading raw={raw} />
       <p class="note">
         <Icon of={History} /> You are viewing this key as of{' '}
         <a href={hrefOf({ page: 'revision', revision })}>revision {String(revision)}</a>.{' '}

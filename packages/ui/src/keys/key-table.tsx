@@ -93,7 +93,8 @@ export function KeyTable({ session, listing }: KeyTableProps) {
 function Name({ row: { kind, raw }, listing }: { readonly row: Row; readonly listing: Listing }) {
   const { prefix, query } = listing.options
   const path = raw.slice(prefix.length)
-  const end = kind === 'folder' ? 0 : path.lastIndexOf('/') + 1
+  // A key that ends with a slash, as a schema's does, is named after its last segment.
+  const end = kind === 'folder' ? 0 : path.slice(0, -1).lastIndexOf('/') + 1
   const folder = end === 0 ? '' : shortName(path.slice(0, end))
   const name = shortName(path.slice(end))
   // A match may span both links.

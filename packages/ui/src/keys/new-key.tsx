@@ -30,7 +30,7 @@ export function NewKey({ session, prefix }: NewKeyProps) {
   }
   return (
     <>
-      <Heading raw={prefix} kind="folder" title="New key" />
+      <Heading raw={prefix} title="New key" />
       <Card>
         <Editor {...{ session, draft, onDone }} keyBytes={toBytes(key)} onChange={setDraft}>
           <label>
