@@ -6,6 +6,8 @@ import { join, resolve } from 'node:path'
 import { type Client, connect } from '@quorate/client'
 import * as rpc from '@quorate/client/rpc'
 import type { Page } from 'playwright-core'
+import { z } from 'zod'
+import { SCHEMA_KEY_PREFIX } from '../../../src/schema/index.ts'
 import { launchBrowser } from '../../../test/harness/browser.ts'
 import { launch, root, temporaryDir, waitForUrl } from '../../../test/harness/processes.ts'
 
@@ -20,7 +22,9 @@ const VARIANTS = [
 
 /** Each page's name, its path, and a text that appears once it has loaded. */
 const PAGES = [
-  ['overview', '/ui#/', 'Raise the limit'],
+  ['config', '/ui#/config/shop/', 'Free shipping from'],
+  ['records', '/ui#/config/tenants/', 'globex'],
+  ['overview', '/ui#/overview', 'Raise the limit'],
   ['keys', '/ui#/keys/', 'new-checkout'],
   ['changes', '/ui#/changes/', 'Raise the limit'],
   ['key', '/ui#/key/config/rate-limits', 'burst'],
@@ -29,16 +33,58 @@ const PAGES = [
   ['access', '/ui#/access', 'deploy-bot'],
   ['operations', '/ui#/operations', 'auth enable'],
 ] as const
-const IN_DOCS: readonly string[] = ['overview', 'keys', 'changes']
+const IN_DOCS: readonly string[] = ['config', 'keys', 'changes']
+
+const SCHEMAS = {
+  'shop/': z.object({
+    sale: z
+      .boolean()
+      .default(false)
+      .meta({ title: 'Sale', description: 'Shows the banner and applies the discount.' }),
+    discount: z
+      .int()
+      .min(0)
+      .max(90)
+      .default(10)
+      .meta({ title: 'Discount', description: 'Percent off every order.' }),
+    banner: z
+      .string()
+      .max(80)
+      .default('')
+      .meta({ title: 'Banner', description: 'Appears at the top of every page.' }),
+    checkout: z
+      .enum(['classic', 'express', 'one-click'])
+      .default('classic')
+      .meta({ title: 'Checkout', description: 'The flow that customers get.' }),
+    countries: z
+      .array(z.string())
+      .default([])
+      .meta({ title: 'Countries', description: 'Where orders can be shipped.' }),
+    freeShipping: z.number().min(0).default(50).meta({ title: 'Free shipping from' }),
+  }),
+  'tenants/': z.record(
+    z.string(),
+    z.object({
+      plan: z.enum(['free', 'pro']).meta({ title: 'Plan' }),
+      seats: z.int().min(1).meta({ title: 'Seats' }),
+      beta: z.boolean().default(false).meta({ title: 'Beta features' }),
+    }),
+  ),
+}
 
 const limits = (perMinute: number) => JSON.stringify({ perMinute, burst: 50 }, null, 2)
 const WRITES = [
   ['deploy-bot', 'config/api-origin', 'https://api.example.com', 'Release 2.14.0'],
   ['deploy-bot', 'config/rate-limits', limits(600), 'Release 2.14.0'],
+  ['deploy-bot', 'tenants/acme', '{"plan":"pro","seats":40,"beta":true}', 'Add Acme'],
+  ['deploy-bot', 'tenants/globex', '{"plan":"free","seats":3}', 'Add Globex'],
+  ['deploy-bot', 'shop/countries', '["Germany","Japan"]', 'Launch in Japan'],
+  ['maria', 'shop/discount', '20', 'Plan the summer sale'],
+  ['kenji', 'shop/banner', '"Summer sale: ends Sunday"', 'Write the banner'],
+  ['maria', 'shop/sale', 'true', 'Start the summer sale'],
   ['maria', 'flags/dark-mode', 'true', 'Launch dark mode'],
   ['maria', 'flags/new-checkout', 'false', 'Prepare the new checkout'],
   ['kenji', 'flags/maintenance', 'false', 'Add a maintenance switch'],
-  ['kenji', 'config/banner', 'Free shipping until Sunday', 'Announce the sale'],
   ['maria', 'flags/new-checkout', 'true', 'Turn on the new checkout for everyone'],
   ['kenji', 'config/rate-limits', limits(1200), 'Raise the limit for the sale'],
 ] as const
@@ -53,7 +99,7 @@ async function seed(url: string): Promise<void> {
   const admin = connect({ url })
   const bytes = (text: string) => new TextEncoder().encode(text)
   await admin.call(rpc.RoleAdd, { name: 'editor' })
-  for (const folder of ['config', 'flags']) {
+  for (const folder of ['config', 'flags', 'shop', 'tenants']) {
     const range = { key: bytes(`${folder}/`), range_end: bytes(`${folder}0`) }
     const perm = { permType: 'READWRITE', ...range } as const
     await admin.call(rpc.RoleGrantPermission, { name: 'editor', perm })
@@ -64,6 +110,8 @@ async function seed(url: string): Promise<void> {
   }
   await admin.call(rpc.AuthEnable, {})
   const q = await clientOf(url, 'root')
+  for (const [prefix, schema] of Object.entries(SCHEMAS))
+    await q.put(SCHEMA_KEY_PREFIX + prefix, JSON.stringify(z.toJSONSchema(schema, { io: 'input' })))
   await q.put('services/api/fra-1', '10.0.4.17:8080', { ttl: 900 })
   await q.put('services/api/iad-1', '10.1.2.40:8080', { ttl: 900 })
   await q.lock('locks/nightly-report', { ttl: 600 })
@@ -99,8 +147,7 @@ try {
   await page.getByLabel('Password').fill(PASSWORD)
   await capture(page, 'login')
   await page.getByRole('button', { name: 'Log in' }).click()
-  // The cost estimate needs two samples.
-  await page.getByText('Rows written').waitFor()
+  await page.getByRole('textbox', { name: 'Discount' }).fill('25')
   for (const [name, path, text] of PAGES) {
     await page.goto(url + path)
     await page.getByText(text).filter({ visible: true }).first().waitFor()
