@@ -1,8 +1,8 @@
 /** Shows a form's edits as one diff, and saves them in one transaction. */
 import { op } from '@quorate/client'
+import { MAX_TXN_OPS } from '@quorate/client/internal'
 import { ArrowRight } from 'lucide'
 import { useMemo, useState } from 'preact/hooks'
-import { MAX_TXN_OPS } from '../../../../src/limits/requests.ts'
 import { Diff } from '../changes/diff.tsx'
 import { trackChange } from '../changes/track-change.tsx'
 import { type Raw, shortName, toBytes } from '../keys/raw.ts'
