@@ -40,7 +40,7 @@ export function describeError(error: unknown): string {
       : ''
   if (advice !== undefined) return advice + unknown
   if (hasReason(error, 'invalidValue', 'invalidSchema'))
-    return error.message.replace(/^quorate: invalid/, 'Invalid')
+    return `Rejected: ${error.message.replace(/^quorate: /, '')}`
   if (error.code === 'UNAVAILABLE' || error.code === 'DEADLINE_EXCEEDED')
     return `The cluster is unavailable (${error.message}). Try again in a moment.${unknown}`
   return error.message + unknown
