@@ -9,7 +9,7 @@ export const MAX_SCHEMA_BYTES = 128 * KiB
 
 /**
  * The length of a prefix that has a schema. If exceeded: `invalidSchema`.
- * Test: `test/member/api/schemas.test.ts`
+ * Test: `test/worker/service/schemas.test.ts`
  */
 export const MAX_SCHEMA_PREFIX_BYTES = 256
 
@@ -28,7 +28,7 @@ export const MAX_SCHEMA_STEPS = 100_000
 
 /**
  * The steps per second that a member spends on checking writes. If exceeded: `tooManyRequests` for
- * the busiest users' writes under a schema. Test: `test/member/api/schemas.test.ts`
+ * the busiest users' writes under a schema. Test: `test/worker/service/schemas.test.ts`
  */
 export const SCHEMA_STEPS_PER_SECOND = 300_000
 

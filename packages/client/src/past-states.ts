@@ -2,7 +2,7 @@
 import type { Caller } from './caller.ts'
 import type { ReadAt } from './config-repair.ts'
 import { type Entry, toEntry } from './entry.ts'
-import { foreignResponseError, toError } from './errors.ts'
+import { toError } from './errors.ts'
 import type { KeySpace } from './keys.ts'
 import { Range } from './rpc.ts'
 import { stopwatch } from './time.ts'
@@ -61,8 +61,7 @@ export class PastStates {
       quorate_cache: {},
     }
     try {
-      const { header, kvs } = await caller.call(Range, request, { isRefresh: true })
-      if (!header?.revision) throw foreignResponseError()
+      const { kvs } = await caller.call(Range, request, { isRefresh: true })
       this.#failure = undefined
       return kvs.map((kv) => toEntry(space, kv))
     } catch (error) {

@@ -69,7 +69,9 @@ export class Schemas {
     const range = { key: SCHEMA_KEYS, rangeEnd: prefixEnd(SCHEMA_KEYS) }
     const page = this.#read({ ...range, keysOnly: true, limit: MAX_LISTED_SCHEMAS })
     const prefixes = (page?.kvs ?? []).map(({ key }) => key.slice(SCHEMA_KEYS.length))
-    const byLength = Map.groupBy(prefixes, ({ length }) => length)
+    const byLength = new Map<number, Uint8Array[]>()
+    for (const { length } of prefixes) byLength.set(length, [])
+    for (const prefix of prefixes) byLength.get(prefix.length)?.push(prefix)
     this.#listing = { prefixes, byLength, isComplete: page !== null && !page.more }
     return this.#listing
   }

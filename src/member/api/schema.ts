@@ -42,9 +42,14 @@ function readableRanges({ auth }: Store, { user }: Principal) {
 /** Returns a schema that declares only some fields. Their defaults may be confidential. */
 function onlyFields(json: Uint8Array, isIncluded: (name: string) => boolean): Uint8Array {
   try {
-    const { fields, others } = new PrefixSchema(json, { thorough: true })
+    const { fields, others, required } = new PrefixSchema(json, { thorough: true })
     const properties = Object.fromEntries([...fields].filter(([name]) => isIncluded(name)))
-    const schema = { type: 'object', properties, additionalProperties: others ?? false }
+    const schema = {
+      type: 'object',
+      properties,
+      required: required.filter(isIncluded),
+      additionalProperties: others ?? false,
+    }
     return new TextEncoder().encode(JSON.stringify(schema))
   } catch (error) {
     if (error instanceof SchemaError) return EMPTY

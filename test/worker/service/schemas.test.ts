@@ -9,13 +9,7 @@ import { b64, unb64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { manyPuts, put } from '../../harness/requests.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
-import {
-  authDeployment,
-  Deployment,
-  type Json,
-  uniqueName,
-  withToken,
-} from '../../worker/deployment.ts'
+import { authDeployment, Deployment, type Json, uniqueName, withToken } from '../deployment.ts'
 
 useJumpingClock()
 useCheapHashing()
