@@ -12,12 +12,8 @@ const DEV = {
   embedded: 'wrangler dev --var SEED:true --var QUORATE_TRACE_URL:',
 }
 
+// This is not part of `deploy`, because npm would pass a --dry-run to only one of two commands.
 const PUBLISH = 'quorate config publish shop/ src/config.ts --profile production'
-const DEPLOY = {
-  binding: `${PUBLISH} && wrangler deploy`,
-  // The cluster is part of the app, so the first deploy has no cluster to publish to beforehand.
-  embedded: `wrangler deploy && ${PUBLISH}`,
-}
 
 /** Copies the common files and those of the variant into `app`. */
 export function copyTemplate(app: string, variant: Variant): void {
@@ -46,7 +42,12 @@ export function writeManifest(
     name: basename(app),
     private: true,
     type: 'module',
-    scripts: { dev: DEV[variant], test: 'tsc && vitest run', deploy: DEPLOY[variant] },
+    scripts: {
+      dev: DEV[variant],
+      test: 'tsc && vitest run',
+      'publish-schema': PUBLISH,
+      deploy: 'wrangler deploy',
+    },
     dependencies: { ...own, ...pinned('hono', 'zod') },
     devDependencies: {
       ...pinned('@cloudflare/workers-types', 'typescript', 'vitest', 'workerd', 'wrangler'),
