@@ -21,7 +21,7 @@ export interface Limit {
  * src/limits/.
  */
 const SECTIONS: readonly (readonly string[])[] = [
-  ['requests', 'responses', 'maintenance', 'calls', 'memory'],
+  ['requests', 'responses', 'maintenance', 'calls', 'schemas', 'memory'],
   ['watches', 'sessions'],
   ['clusters', 'snapshots'],
   ['auth'],

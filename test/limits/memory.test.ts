@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import * as limits from '../../src/limits.ts'
 import * as storeLimits from '../../src/mvcc/model/limits.ts'
+import { BYTES_PER_STEP } from '../../src/schema/normalize.ts'
 import { testBudget } from '../worker/scope.ts'
 import { BASELINE_BYTES, ISOLATE_BYTES } from './isolate.ts'
 
@@ -43,6 +44,7 @@ const TRANSIENT = {
   FORWARD_BYTES: limits.FORWARD_BYTES,
   LOG_ROW_BYTES: limits.LOG_ROW_BYTES + limits.MAX_REQUEST_BYTES,
   SNAPSHOT_CHUNK_BYTES: 2 * (limits.SNAPSHOT_CHUNK_BYTES + limits.MAX_REQUEST_BYTES),
+  MAX_SCHEMA_BYTES: limits.MAX_SCHEMA_STEPS * BYTES_PER_STEP + 4 * limits.MAX_SCHEMA_BYTES,
   AUTH_ROW_BYTES: limits.AUTH_ROW_BYTES,
   MAX_CLUSTER_LIST_BYTES: limits.MAX_CLUSTER_LIST_BYTES,
   WATCH_ROW_BYTES: limits.WATCH_ROW_BYTES,
@@ -105,6 +107,7 @@ const NOT_HEAP: readonly Name[] = [
   'LONG_KEY_BYTES',
   'MAX_ATTACHMENT_BYTES',
   'MAX_PASSWORD_BYTES',
+  'MAX_SCHEMA_PREFIX_BYTES',
   'MAX_USER_NAME_BYTES',
   'MEMBER_CHANGE_BYTES',
   'MEMORY_BUDGET_BYTES',

@@ -33,8 +33,6 @@ import {
 import { NO_LEASE } from '../../types.ts'
 import { CONFIG_FORMAT } from '../../version.ts'
 
-/** How many parsed schemas a member keeps. Each takes up to about 1 MiB. */
-const MAX_PARSED = 8
 const SLASH = 0x2f
 const SCHEMA_KEYS = new TextEncoder().encode(SCHEMA_KEY_PREFIX)
 
@@ -54,8 +52,6 @@ export class Schemas {
   readonly #flags: { readonly format: number }
   /** Read at the first write, and again after a write that may have changed a schema. */
   #listing: Listing | null = null
-  /** Recently used schemas by prefix. It is cleared together with the listing. */
-  readonly #parsed = new Map<string, PrefixSchema | null>()
   readonly #rateLimit: FairRateLimit
 
   constructor(store: Store, flags: { readonly format: number }, clock: Clock) {
@@ -67,7 +63,10 @@ export class Schemas {
   get listing(): Listing {
     if (this.#listing !== null) return this.#listing
     const range = { key: SCHEMA_KEYS, rangeEnd: prefixEnd(SCHEMA_KEYS) }
-    const page = this.#read({ ...range, keysOnly: true, limit: MAX_LISTED_SCHEMAS })
+    // A scan writes the unflushed rows, which a cluster without schemas should not pay for.
+    const page = this.#store.mayHaveKeys(range.key, range.rangeEnd)
+      ? this.#read({ ...range, keysOnly: true, limit: MAX_LISTED_SCHEMAS })
+      : { kvs: [], more: false }
     const prefixes = (page?.kvs ?? []).map(({ key }) => key.slice(SCHEMA_KEYS.length))
     const byLength = new Map<number, Uint8Array[]>()
     for (const { length } of prefixes) byLength.set(length, [])
@@ -89,7 +88,6 @@ export class Schemas {
   /** Called when the schemas may have changed, as after a snapshot. */
   invalidate(): void {
     this.#listing = null
-    this.#parsed.clear()
   }
 
   /** Returns the key that holds a prefix's schema, or null if it has none. */
@@ -116,12 +114,13 @@ export class Schemas {
     if (puts.length === 0) return null
     if (!this.#rateLimit.tryTake(principal)) return Errors.tooManyRequests()
     const budget = { steps: MAX_SCHEMA_STEPS }
+    const parsed = new Map<string, PrefixSchema | null>()
     let error: EtcdError | null = null
     for (const put of puts) {
       if (budget.steps < 0) error ??= Errors.invalidValue(quote(put.key), TOO_LARGE)
       error ??= startsWith(put.key, SCHEMA_KEYS)
         ? this.#checkSchema(put, budget)
-        : this.#checkField(put, budget)
+        : this.#checkField(put, budget, parsed)
     }
     this.#rateLimit.take(principal, MAX_SCHEMA_STEPS - Math.max(0, budget.steps))
     return error
@@ -135,13 +134,15 @@ export class Schemas {
     return byLength.get(length)?.some((prefix) => startsWith(key, prefix)) ?? false
   }
 
-  #checkField({ key, value, ignoreValue }: Put, budget: Budget): EtcdError | null {
+  #checkField(
+    { key, value, ignoreValue }: Put,
+    budget: Budget,
+    parsed: Map<string, PrefixSchema | null>,
+  ): EtcdError | null {
     const prefix = key.subarray(0, key.lastIndexOf(SLASH) + 1)
     if (ignoreValue || prefix.length === key.length) return null
     const id = prefix.join()
-    const parsed = this.#parsed
     if (!parsed.has(id)) {
-      if (parsed.size >= MAX_PARSED) parsed.clear()
       const stored = this.stored(prefix)
       const schema = stored && parseSchema(stored.value, budget)
       // A restore can bring a malformed schema, which then enforces nothing.

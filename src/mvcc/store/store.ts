@@ -223,6 +223,11 @@ export class Store {
     })
   }
 
+  /** Returns false if a range is certainly empty. Unlike a scan, this does not flush. */
+  mayHaveKeys(key: Uint8Array, end: Uint8Array): boolean {
+    return this.#state.versions.hasKeyIn(key, end)
+  }
+
   /**
    * Executes a read-only transaction at the current revision. `step` throws if one of etcd's checks
    * fails.

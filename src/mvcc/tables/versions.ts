@@ -1,6 +1,6 @@
 import { EMPTY } from '../../base/bytes.ts'
 import { failInvariant } from '../../base/invariant.ts'
-import type { Sql } from '../../ports.ts'
+import { firstRow, type Sql } from '../../ports.ts'
 import {
   following,
   type LogIndex,
@@ -10,7 +10,7 @@ import {
   type Revision,
   revision,
 } from '../../types.ts'
-import { byteString } from '../model/keys.ts'
+import { byteString, inSpan } from '../model/keys.ts'
 import {
   BULK_DELETE_KEYS,
   KEY_CACHE_BYTES,
@@ -156,6 +156,16 @@ export class Versions {
   /** Whether any versions are unflushed. */
   get unwritten(): boolean {
     return this.#unwritten.length > 0
+  }
+
+  /**
+   * Reports whether any key in a bounded span has a version, even a deleted one. It never flushes.
+   */
+  hasKeyIn(start: Uint8Array, end: Uint8Array): boolean {
+    const span = { start, end, single: false }
+    if (this.#unwritten.some(({ key }) => inSpan(key, span))) return true
+    const query = 'SELECT 1 FROM key WHERE key >= +? AND key < +? LIMIT 1'
+    return firstRow(this.#sql.query(query, start, end)) !== null
   }
 
   /** The total size of the unflushed keys, values and origins. */

@@ -1,6 +1,10 @@
 /** How a cluster enforces and serves the schemas of prefixes. */
 import { describe, expect, test, vi } from 'vitest'
-import { MAX_LISTED_SCHEMAS, MAX_SCHEMA_PREFIX_BYTES } from '../../../src/limits.ts'
+import {
+  MAX_LISTED_SCHEMAS,
+  MAX_SCHEMA_PREFIX_BYTES,
+  SCHEMA_STEPS_PER_SECOND,
+} from '../../../src/limits.ts'
 import { SCHEMA_KEY_PREFIX } from '../../../src/schema/index.ts'
 import { CONFIG_FORMAT } from '../../../src/version.ts'
 import { Cluster } from '../../harness/cluster.ts'
@@ -133,7 +137,10 @@ test('schemas are still enforced if there are too many to list', async () => {
 test('a user whose writes are slow to check is limited, and others are not', () => {
   const { m1 } = Cluster.single()
   m1.put(SHOP, JSON.stringify({ additionalProperties: { items: { type: 'integer' } } }))
-  const slow = { ...put('shop/a', JSON.stringify(Array(40_000).fill(0))), accountPrincipal: 'slow' }
+  const slow = {
+    ...put('shop/a', JSON.stringify(Array(SCHEMA_STEPS_PER_SECOND / 7.5).fill(0))),
+    accountPrincipal: 'slow',
+  }
   const reasons = Array.from({ length: 5 }, () => m1.tryCall(slow)?.reason)
   expect(reasons).toEqual([undefined, undefined, undefined, undefined, 'tooManyRequests'])
   m1.call({ ...put('shop/a', '[]'), accountPrincipal: 'other' })

@@ -63,7 +63,10 @@ export const RPC_ROWS: Readonly<Record<RpcName, readonly [Row, ...Row[]]>> = {
     row(ROOTS, { ...wider, revision: 2 }),
     row(ROOTS, { ...wider, revision: 2, dry_run: true }),
   ],
-  GetSchema: [row(USERS, { prefix: b64('a/') }), row(UNPREFIXED, { prefix: '' })],
+  GetSchema: [
+    row([...UNPREFIXED, 'prefixedBinding'], { prefix: b64('a/') }),
+    row(UNPREFIXED, { prefix: '' }),
+  ],
   Watch: [row(READERS, { create_request: folder }), row(ROOTS, { create_request: wider })],
 
   LeaseGrant: [row(USERS, { TTL: 3600 })],
