@@ -134,7 +134,12 @@ export class ConfigReader<Output> {
     const cause = JSON.stringify(issues)
     const mayRepair = current.revision > 0n && this.#options.maxStale === undefined
     if (mayRepair && cause !== check.repaired?.cause) {
-      const lastKnown = [...(this.#lastValid ? [this.#lastValid.fields] : []), ...this.#fallback]
+      // The fallback replaces only invalid values, unless a required field is missing.
+      const fallbacks = this.#fallback.flatMap((all) => [
+        new Map([...all].filter(([name]) => fields.has(name))),
+        all,
+      ])
+      const lastKnown = [...(this.#lastValid ? [this.#lastValid.fields] : []), ...fallbacks]
       const reads = this.#past.startRepair(current.revision)
       const repaired = await skipInvalidWrites(schema, current, issues, reads.at, lastKnown)
       check.repaired = repaired && { ...repaired, cause: reads.hasFailed() ? '' : cause }

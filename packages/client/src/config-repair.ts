@@ -10,7 +10,7 @@ import type { Entry } from './entry.ts'
 /** One mistyped value takes one read. Finding the revision of a delete takes a binary search. */
 const MAX_READS = 24
 /** Beyond this many runs of the validator, the remaining writes are skipped. */
-const MAX_VALIDATIONS = 500
+const MAX_VALIDATIONS = 1000
 
 /** The keys of a configuration at one revision. */
 export interface State {
@@ -69,21 +69,23 @@ class Repair<Output> {
     const base = empty ?? (await this.#findValidState(issues))
     const start = empty ? 0n : (this.#states[0] as State).revision
     const replayed = base && (await this.#replayFrom(base, start))
+    if (replayed !== undefined) return replayed
     // A default must not stand in for a value that could not be read: it could undo a kill switch.
-    if (replayed && (replayed.isExact || !empty)) return replayed.result
+    // That includes a missing key, because a skipped write may have deleted it.
+    const puts = writesAfter(0n, new Map(), this.#states.slice(-1))
+    this.#validations = 0
     for (const fields of lastKnown) {
       const known = await this.#ifValid(fields)
-      if (known) return (await this.#replayFrom(known, 0n)).result
+      if (known) return (await this.#replayTwice(known, puts)).result
     }
     return undefined
   }
 
-  /** Replays the writes after `start`, until it knows what each skipped write has replaced. */
+  /** Replays the writes after `start`. Returns undefined if it cannot read all that it needs. */
   async #replayFrom(base: Valid<Output>, start: bigint) {
     for (;;) {
       const writes = writesAfter(start, base.fields, this.#states)
-      const skipped = new Set<Write>()
-      const result = await this.#replay(base, writes, skipped)
+      const { result, skipped } = await this.#replayTwice(base, writes)
       const wanted = revisionsToRead(writes, skipped).filter(
         (revision) =>
           revision > start && !this.#states.some((state) => state.revision === revision),
@@ -91,8 +93,27 @@ class Repair<Output> {
       let hasNews = false
       for (const revision of wanted) hasNews ||= await this.#read(revision)
       const isExact = wanted.length === 0 && this.#validations < MAX_VALIDATIONS
-      if (!hasNews) return { result, isExact }
+      if (!hasNews) return isExact ? result : undefined
     }
+  }
+
+  /**
+   * Gives the skipped writes a second chance at the end. One may have seemed invalid only because a
+   * later write has replaced some of its fields.
+   */
+  async #replayTwice(base: Valid<Output>, writes: readonly Write[]) {
+    const [first, skipped] = [new Set<Write>(), new Set<Write>()]
+    const replayed = await this.#replay(base, writes, first)
+    const applied = new Map<string, bigint>()
+    for (const write of writes)
+      if (!first.has(write)) for (const name of write.changes.keys()) applied.set(name, write.at)
+    const remaining = [...first].flatMap((write) => {
+      const changes = [...write.changes].filter(([name]) => (applied.get(name) ?? 0n) <= write.at)
+      return changes.length > 0 ? { ...write, changes: new Map(changes) } : []
+    })
+    // A write of which only an invalid part was replaced becomes valid here, as it does when the
+    // whole configuration is valid again.
+    return { result: await this.#replay(replayed, remaining, skipped), skipped }
   }
 
   /** Goes back in ever larger steps, until the oldest state is valid. */
@@ -147,11 +168,7 @@ class Repair<Output> {
 
 /** Returns the revisions that would show the earlier values and the deletes of skipped writes. */
 function revisionsToRead(writes: readonly Write[], skipped: ReadonlySet<Write>): bigint[] {
-  const applied = new Map<string, bigint>()
-  for (const write of writes)
-    if (!skipped.has(write)) for (const name of write.changes.keys()) applied.set(name, write.at)
-  return [...skipped].reverse().flatMap(({ after, at, changes }) => {
-    if ([...changes.keys()].every((name) => (applied.get(name) ?? 0n) > at)) return []
+  return [...skipped].reverse().flatMap(({ after, at }) => {
     if (after + 1n < at) return (after + at) / 2n
     return writes.some((other) => other.after < at && at < other.at) ? [after, at] : after
   })

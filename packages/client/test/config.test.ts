@@ -32,6 +32,8 @@ function setUp<Input extends object, Output>(
   const deployment = Deployment.single()
   const network = {
     calls: 0,
+    /** Reads at this revision are rejected. */
+    shedRevision: -1n,
     ranges: [] as { readonly serializable?: boolean }[],
     settleCalls: 0,
     canSettle: true,
@@ -52,6 +54,8 @@ function setUp<Input extends object, Output>(
         if (!network.canSettle) return Response.json({ code: 13, message: 'down' }, { status: 500 })
       }
       if (/request_(put|delete)/.test(String(init?.body))) await network.beforeWrite()
+      if (String(init?.body).includes(`"revision":"${network.shedRevision}","serializable"`))
+        return Response.json({ code: 14, reason: 'tooManyRequests' }, { status: 503 })
       if (network.isDown) return new Response('Not found', { status: 404 })
       const response = await send(url, init)
       if (isCached) return response
@@ -371,6 +375,42 @@ describe('an invalid write', () => {
         stale: true,
         error: { name: 'ConfigError' },
       })
+  })
+
+  test('does not undo a valid write that a later one has partly replaced', async () => {
+    const Sale = z
+      .object({
+        sale: z.boolean().default(false),
+        banner: z.string().optional(),
+        d: z.int().optional(),
+      })
+      .refine(({ sale, banner }) => !sale || banner !== undefined)
+    const { config, other } = setUp(Sale, {})
+    for (const step of [{ sale: 'true', banner: '"a"' }, { banner: '"b"' }, { d: '25%' }])
+      await write(other, step)
+    expect(await config.get()).toEqual({ sale: true, banner: 'b' })
+  })
+
+  test('keeps a field that it has deleted, even if history is compacted', async () => {
+    const { config, other } = setUp(ZOD, {})
+    await config.set({ checkout: false })
+    await config.get()
+    await other.compact((await write(other, { checkout: null, rateLimit: '0' })).revision)
+    expect((await config.get()).checkout).toBe(false)
+  })
+
+  test('does not turn into a default if only some revisions can be read', async () => {
+    const { config, other, network } = setUp(
+      z.object({ url: z.string(), kill: z.boolean().default(false) }),
+      {},
+    )
+    await write(other, { url: '"a"' })
+    await write(other, { url: '1' })
+    const { revision } = await write(other, { kill: 'true' })
+    await config.get()
+    await write(other, { kill: 'x' })
+    network.shedRevision = revision
+    expect(await config.get()).toEqual({ url: 'a', kill: true })
   })
 
   test('costs one call, once, and needs no quorum', async () => {
