@@ -51,7 +51,8 @@ function mostSpecific(errors: readonly OutputUnit[]): number {
   const scores = errors.slice(0, 100).map(({ keyword, instanceLocation, keywordLocation }) => {
     if (POINTERS.test(keyword) || keyword === 'additionalProperties') return -1
     const isWrongAlternative = keyword === 'const' && /\/(any|one)Of\//.test(keywordLocation)
-    return isWrongAlternative ? 0 : instanceLocation.split('/').length
+    // Reading more than the length would flatten the string, which can be several megabytes.
+    return isWrongAlternative ? 0 : instanceLocation.length
   })
   return scores.indexOf(Math.max(...scores))
 }

@@ -27,6 +27,9 @@ export interface Budget {
   steps: number
 }
 
+/** Bounds the size of all fields' schemas, if they share the alternatives of a union. */
+const MAX_UNION_BYTES = 16 * MAX_SCHEMA_BYTES
+
 export const TOO_LARGE =
   'the write is too large to check against the schema. Split it into smaller ones'
 
@@ -53,24 +56,23 @@ export class PrefixSchema {
     if ('problem' in parsed) throw new SchemaError(`it ${parsed.problem}`)
     const normalizer = new Normalizer(parsed.value, thorough)
     const root = normalizer.normalize(parsed.value)
-    const objects = alternativesOf(root).filter((node) => node.properties || isRecord(node))
+    const alternatives = alternativesOf(root)
+    const objects = alternatives.filter((node) => node.properties || isRecord(node))
     if (!isObject(root) || objects.length === 0)
       throw new SchemaError(
         'it must describe an object, with "properties" or "additionalProperties"',
       )
-    const fields = new Map<string, JSONSchema[]>()
-    for (const { properties = {} } of objects)
-      for (const [name, schema] of Object.entries(properties))
-        fields.set(name, [...(fields.get(name) ?? []), schema])
-    // Rules across fields are not checked, so a field may fit any alternative.
+    const names = new Set(objects.flatMap(({ properties = {} }) => Object.keys(properties)))
+    // Every field can include a part of each alternative.
+    const bytes = normalizer.bytes * (alternatives.length > 1 ? names.size + 1 : 1)
+    if (bytes > MAX_UNION_BYTES)
+      throw new SchemaError('it has too many fields for a union or an intersection')
+    this.fields = new Map([...names].map((name) => [name, fieldOf(root, name) ?? true]))
+    this.others = fieldOf(root, null) ?? null
     const records = objects.filter(isRecord)
-    const others = records.map(({ additionalProperties = true }) => additionalProperties)
-    const shared = objects.length > 1 ? others : []
-    this.fields = new Map([...fields].map(([name, own]) => [name, anyOf([...own, ...shared])]))
-    this.others = others.length > 0 ? anyOf(others) : null
     this.#names = anyOf(records.map(({ propertyNames = true }) => propertyNames))
     this.required = (root as SchemaObject).required ?? []
-    this.steps = parsed.items + normalizer.bytes / BYTES_PER_STEP
+    this.steps = parsed.items + bytes / BYTES_PER_STEP
   }
 
   /** Checks one field by itself. Returns null if it is valid. */
@@ -90,8 +92,11 @@ export class PrefixSchema {
         ? run(this.#names, name, 1 + name.length / BYTES_PER_STEP, budget)
         : null
     if (badName !== null) return issue(`the name is invalid: ${badName.message}`)
-    const parsed = parse(json)
-    if (!('problem' in parsed)) return run(schema, parsed.value, parsed.items, budget)
+    const items = countItems(json)
+    const parsed = items > budget.steps ? null : parse(json)
+    if (parsed && !('problem' in parsed)) return run(schema, parsed.value, parsed.items, budget)
+    budget.steps -= items
+    if (parsed === null) return issue(TOO_LARGE)
     const text = clip(new TextDecoder().decode(json.subarray(0, 400))) || 'an empty value'
     const expected = describeSchema(schema)
     const advice = /^(a string|"|one of ")/.test(expected) ? '. A string needs double quotes' : ''
@@ -144,6 +149,40 @@ function alternativesOf(schema: JSONSchema): SchemaObject[] {
   if (typeof schema === 'boolean') return []
   const { allOf = [], anyOf = [], oneOf = [] } = schema
   return [schema, ...[...allOf, ...anyOf, ...oneOf].flatMap(alternativesOf)]
+}
+
+/**
+ * Returns what a schema says about one field, or undefined if it does not allow it. A null `name`
+ * stands for every field that is not declared. Rules across fields are not checked, so the field
+ * may fit any alternative of a union.
+ */
+function fieldOf(
+  schema: JSONSchema,
+  name: string | null,
+  isDeclared = false,
+): JSONSchema | undefined {
+  if (typeof schema === 'boolean') return undefined
+  const { properties = {}, allOf = [] } = schema
+  const other = isRecord(schema) ? schema.additionalProperties : undefined
+  const own = name !== null && Object.hasOwn(properties, name) ? properties[name] : other
+  const parts = own === undefined ? [] : [own]
+  for (const part of allOf) parts.push(...[fieldOf(part, name, true) ?? []].flat())
+  for (const union of [schema.anyOf ?? [], schema.oneOf ?? []]) {
+    const found = union.flatMap(
+      (alternative) => fieldOf(alternative, name, isDeclared || parts.length > 0) ?? [],
+    )
+    // An alternative that does not mention a field leaves it to the rest of the schema.
+    const isOpen = found.length < union.length && (isDeclared || parts.length > 0)
+    if (found.length > 0) parts.push(isOpen ? true : anyOf(found))
+  }
+  return parts.length > 1 ? { allOf: parts } : parts[0]
+}
+
+/** Counts the characters that can start an item. Parsing takes time and memory for each. */
+function countItems(json: Uint8Array): number {
+  let items = json.length / BYTES_PER_STEP
+  for (const byte of json) if (byte === 0x2c || byte === 0x5b || byte === 0x7b) items++
+  return items
 }
 
 /** Unlike in JSON Schema, other fields must be allowed explicitly, so that a typo is rejected. */

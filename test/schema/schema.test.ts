@@ -78,6 +78,36 @@ test('a field may fit any alternative of a union', () => {
   ])
 })
 
+test.each([
+  [
+    'an intersection',
+    { properties: { d: { type: 'integer' } }, allOf: [{ properties: { d: { maximum: 100 } } }] },
+  ],
+  [
+    'a union that only requires fields',
+    {
+      properties: { d: { type: 'integer', maximum: 100 } },
+      oneOf: [{ required: ['d'] }, { properties: { d: { minimum: 60 } } }],
+    },
+  ],
+  [
+    'a union of loose objects',
+    z.toJSONSchema(
+      z.discriminatedUnion('k', [
+        z.looseObject({ k: z.literal(1), d: z.int().max(100) }),
+        z.looseObject({ k: z.literal(2), d: z.int().max(60) }),
+      ]),
+    ),
+  ],
+])('a field is checked in %s', (_, document) => {
+  const schema = new PrefixSchema(json(document))
+  expect(['50', '150', '"25%"'].map((text) => problem(schema, 'd', text) === null)).toEqual([
+    true,
+    false,
+    false,
+  ])
+})
+
 test('references are followed, and keep the annotations next to them', () => {
   const $defs = { 'a/b': { type: 'integer', description: 'shared' } }
   const schema = withField({ $ref: '#/$defs/a~1b', default: 3 }, { $defs })
@@ -148,6 +178,16 @@ describe('hostile input', () => {
       /too large|deep/,
     ],
     ['deep nesting', nested(MAX_SCHEMA_DEPTH + 1, (not) => ({ not }), {}), /nested more than/],
+    [
+      'a union that multiplies',
+      {
+        anyOf: [
+          { properties: Object.fromEntries(Array.from({ length: 100 }, (_, i) => [i, true])) },
+          { additionalProperties: { description: 'x'.repeat(90_000) } },
+        ],
+      },
+      /too many fields/,
+    ],
     ['too many bytes', { description: 'x'.repeat(MAX_SCHEMA_BYTES) }, /the limit is/],
   ])('rejects %s as a schema', (_, schema, message) => {
     expect(() => new PrefixSchema(json(schema))).toThrow(message)
@@ -201,6 +241,13 @@ describe('hostile input', () => {
     const budget = { steps: MAX_SCHEMA_STEPS }
     expect(schema.check('a', value, budget)).toBeNull()
     expect(schema.check('a', value, budget)?.message).toMatch(/too large to check/)
+  })
+
+  test('a value is charged even if it is not JSON, and is not parsed if it is too large', () => {
+    const budget = { steps: MAX_SCHEMA_STEPS }
+    const unclosed = bytes(`[${'{},'.repeat(30_000)}`)
+    expect(withField(true).check('a', unclosed, budget)?.message).toMatch(/is not JSON/)
+    expect(withField(true).check('a', unclosed, budget)?.message).toMatch(/too large to check/)
   })
 
   const many = <T>(length: number, item: (i: number) => T) =>
