@@ -118,6 +118,8 @@ class Scenario {
   /** The virtual time until which only readers are active. */
   private pausedUntil = 0
   private addedMembers = 0
+  /** In a calm run no member is cut off, so writes settle soon after each change of the lifetime. */
+  private readonly isCalm: boolean
   private isStopped = false
   private running = 0
 
@@ -125,6 +127,7 @@ class Scenario {
     const { seed, loop, net, faults, limits } = world
     this.world = world
     this.prng = new Prng(seed, 'course')
+    this.isCalm = new Prng(seed, 'no partitions').chance(0.15)
     this.latencyMs = this.prng.pick([1, 1, 5, 40])
     net.latencyMs = this.latencyMs
     const time = new VirtualTime(loop)
@@ -188,7 +191,7 @@ class Scenario {
     this.repeatUnlessPaused(500, () => this.put(writer.q, `${PREFIX}b`))
     this.repeatUnlessPaused(60, () => this.attempt('plain put', writer.q.put(`${PREFIX}c`, '')))
     this.repeatUnlessPaused(1000, () => this.fillAndDelete(writer))
-    this.repeatUnlessPaused(8000, () => this.setLifetime())
+    this.repeatUnlessPaused(this.isCalm ? 300 : 8000, () => this.setLifetime())
     this.repeatUnlessPaused(prng.pick([3000, 8000]), () => this.changeMembers())
     this.repeatUnlessPaused(prng.pick([8000, 60_000]), async () => this.pause())
     this.repeat(8000, async () => prng.pick([...this.readers.values(), writer]).evictIsolate())
@@ -430,6 +433,7 @@ class Scenario {
 
   /** Partitions a member, often for longer than it stays fresh. Apps can still reach it. */
   private cutOff(name: string, from = this.objects.nodes): void {
+    if (this.isCalm) return
     const { net, loop, limits } = this.world
     const links = this.objects.nodes
       .filter(({ object }) => object.split(/[/.]/)[1] === name)
