@@ -27,8 +27,8 @@ export const MAX_SCHEMA_DEPTH = 64
 export const MAX_SCHEMA_STEPS = 100_000
 
 /**
- * The steps per second that a member spends on checking writes. If exceeded: `tooManyRequests` for
- * the busiest users' writes under a schema. Test: `test/worker/service/schemas.test.ts`
+ * The steps per second that a member spends on checking writes and serving schemas. If exceeded:
+ * `tooManyRequests` for the busiest users. Test: `test/worker/service/schemas.test.ts`
  */
 export const SCHEMA_STEPS_PER_SECOND = 300_000
 

@@ -52,10 +52,11 @@ export class Schemas {
   readonly #flags: { readonly format: number }
   /** Read at the first write, and again after a write that may have changed a schema. */
   #listing: Listing | null = null
-  readonly #rateLimit: FairRateLimit
+  /** Counts the steps of checking writes and of serving schemas. */
+  readonly rateLimit: FairRateLimit
 
   constructor(store: Store, flags: { readonly format: number }, clock: Clock) {
-    this.#rateLimit = new FairRateLimit(clock, SCHEMA_STEPS_PER_SECOND)
+    this.rateLimit = new FairRateLimit(clock, SCHEMA_STEPS_PER_SECOND)
     this.#store = store
     this.#flags = flags
   }
@@ -112,7 +113,7 @@ export class Schemas {
   checkPuts(all: readonly Put[], principal: string): EtcdError | null {
     const puts = all.filter((put) => this.#mayCheck(put))
     if (puts.length === 0) return null
-    if (!this.#rateLimit.tryTake(principal)) return Errors.tooManyRequests()
+    if (!this.rateLimit.tryTake(principal)) return Errors.tooManyRequests()
     const budget = { steps: MAX_SCHEMA_STEPS }
     const parsed = new Map<string, PrefixSchema | null>()
     let error: EtcdError | null = null
@@ -122,7 +123,7 @@ export class Schemas {
         ? this.#checkSchema(put, budget)
         : this.#checkField(put, budget, parsed)
     }
-    this.#rateLimit.take(principal, MAX_SCHEMA_STEPS - Math.max(0, budget.steps))
+    this.rateLimit.take(principal, MAX_SCHEMA_STEPS - Math.max(0, budget.steps))
     return error
   }
 

@@ -164,7 +164,7 @@ export class ReadCalls {
     const { prefix } = decode('GetSchemaRequest', body)
     this.whenReadable(call, true, reply, () => {
       const principal = this.#replica.access.identify(call) ?? ANONYMOUS_PRINCIPAL
-      const response = getSchema(this.#replica, principal, prefix)
+      const response = getSchema(this.#replica, principal, accountOf(call).principal, prefix)
       reply({ body: encode('GetSchemaResponse', { header: this.#context.header(), ...response }) })
     })
   }

@@ -147,6 +147,15 @@ test('a user whose writes are slow to check is limited, and others are not', () 
   m1.call({ ...put('elsewhere', '[]'), accountPrincipal: 'slow' })
 })
 
+test('a user who keeps fetching a large schema is limited', async () => {
+  const d = Deployment.single()
+  d.cluster.m1.put(SHOP, JSON.stringify({ properties: {}, description: 'x'.repeat(100_000) }))
+  const statuses = new Set<number>()
+  for (let i = 0; i < 40; i++)
+    statuses.add((await d.post('/v3/schema', { prefix: b64('shop/') })).status)
+  expect([...statuses]).toEqual([200, 503])
+})
+
 describe('on several members', () => {
   test('a member catches up before it rejects', () => {
     const cluster = new Cluster()
