@@ -9,6 +9,8 @@ import type { Entry } from './entry.ts'
 
 /** One mistyped value takes one read. Finding the revision of a delete takes a binary search. */
 const MAX_READS = 24
+/** The additional reads for finding any valid state, if the others were not enough. */
+const RESERVED_READS = 4
 /** Beyond this many runs of the validator, the remaining writes are skipped. */
 const MAX_VALIDATIONS = 1000
 
@@ -55,30 +57,41 @@ class Repair<Output> {
   /** The states that have been read, oldest first. */
   readonly #states: State[]
   readonly #tried = new Set<bigint>()
+  #readsLeft = MAX_READS
   #validations = 0
 
   constructor(schema: ConfigSchema<unknown, Output>, current: State, readAt: ReadAt) {
     this.#schema = schema
     this.#readAt = readAt
     this.#states = [onlyFields(current)]
-    this.#tried.add(current.revision)
   }
 
   async run(issues: readonly ConfigIssue[], lastKnown: readonly StoredFields[]) {
+    const current = this.#states[0] as State
     const empty = await this.#ifValid(new Map())
-    const base = empty ?? (await this.#findValidState(issues))
-    const start = empty ? 0n : (this.#states[0] as State).revision
-    const replayed = base && (await this.#replayFrom(base, start))
+    const base = empty ? { ...empty, revision: 0n } : await this.#findValidState(current, issues)
+    const replayed = base && (await this.#replayFrom(base, base.revision))
     if (replayed !== undefined) return replayed
     // A default must not stand in for a value that could not be read: it could undo a kill switch.
     // That includes a missing key, because a skipped write may have deleted it.
-    const puts = writesAfter(0n, new Map(), this.#states.slice(-1))
+    const suspects = new Set(suspectRevisions(current, issues))
+    const isSuspect = ({ at }: Write) => suspects.has(at)
+    // The suspects come last, so that they cannot use up the validations that the others need.
+    const puts = writesAfter(0n, new Map(), [current]).sort(
+      (a, b) => Number(isSuspect(a)) - Number(isSuspect(b)),
+    )
     this.#validations = 0
     for (const fields of lastKnown) {
       const known = await this.#ifValid(fields)
       if (known) return (await this.#replayTwice(known, puts)).result
     }
-    return undefined
+    // There may be too many invalid writes to trace each. One state before all of them will do.
+    this.#readsLeft += RESERVED_READS
+    const earlier = empty ? await this.#findValidState(current, issues) : base
+    if (earlier === undefined) return undefined
+    const writes = writesAfter(earlier.revision, earlier.fields, this.#states)
+    const others = writes.filter((write) => !isSuspect(write))
+    return (await this.#replayTwice(earlier, others)).result
   }
 
   /** Replays the writes after `start`. Returns undefined if it cannot read all that it needs. */
@@ -87,19 +100,18 @@ class Repair<Output> {
       const writes = writesAfter(start, base.fields, this.#states)
       const { result, skipped } = await this.#replayTwice(base, writes)
       const wanted = revisionsToRead(writes, skipped).filter(
-        (revision) =>
-          revision > start && !this.#states.some((state) => state.revision === revision),
+        (revision) => revision > start && !this.#stateAt(revision),
       )
       let hasNews = false
-      for (const revision of wanted) hasNews ||= await this.#read(revision)
+      for (const revision of wanted) hasNews ||= Boolean(await this.#read(revision))
       const isExact = wanted.length === 0 && this.#validations < MAX_VALIDATIONS
       if (!hasNews) return isExact ? result : undefined
     }
   }
 
   /**
-   * Gives the skipped writes a second chance at the end. One may have seemed invalid only because a
-   * later write has replaced some of its fields.
+   * Replays the writes, and then retries the skipped ones. Only the fields that no later write has
+   * replaced are known, so a valid write can look invalid until the later one has been applied.
    */
   async #replayTwice(base: Valid<Output>, writes: readonly Write[]) {
     const [first, skipped] = [new Set<Write>(), new Set<Write>()]
@@ -116,15 +128,15 @@ class Repair<Output> {
     return { result: await this.#replay(replayed, remaining, skipped), skipped }
   }
 
-  /** Goes back in ever larger steps, until the oldest state is valid. */
-  async #findValidState(issues: readonly ConfigIssue[]): Promise<Valid<Output> | undefined> {
+  /** Goes back from an invalid state in ever larger steps, until it finds a valid one. */
+  async #findValidState(invalid: State, issues: readonly ConfigIssue[]) {
     for (let step = 1; ; step *= 4) {
-      if (!(await this.#read(earlierRevision(this.#states[0] as State, issues, step))))
-        return undefined
-      const fields = fieldsOf((this.#states[0] as State).entries)
+      const state = await this.#read(earlierRevision(invalid, issues, step))
+      if (state === undefined) return undefined
+      const fields = fieldsOf(state.entries)
       const result = await validate(this.#schema, fields)
-      if (!result.issues) return { fields, value: result.value }
-      issues = result.issues
+      if (!result.issues) return { fields, value: result.value, revision: state.revision }
+      ;[invalid, issues] = [state, result.issues]
     }
   }
 
@@ -153,16 +165,20 @@ class Repair<Output> {
     return result.issues ? undefined : { fields, value: result.value }
   }
 
-  /** Adds the state at a revision. Returns false if it is known already, or cannot be read. */
-  async #read(revision: bigint): Promise<boolean> {
-    const isSpent = this.#tried.size > MAX_READS || this.#validations >= MAX_VALIDATIONS
-    if (revision < 1n || this.#tried.has(revision) || isSpent) return false
+  /** Returns the state at a revision, or undefined if it cannot be read. */
+  async #read(revision: bigint): Promise<State | undefined> {
+    const isSpent = this.#readsLeft === 0 || this.#validations >= MAX_VALIDATIONS
+    if (revision < 1n || this.#tried.has(revision) || isSpent) return this.#stateAt(revision)
     this.#tried.add(revision)
+    this.#readsLeft--
     const entries = await this.#readAt(revision)
-    if (entries === undefined) return false
-    this.#states.push(onlyFields({ revision, entries }))
+    if (entries !== undefined) this.#states.push(onlyFields({ revision, entries }))
     this.#states.sort((a, b) => newestFirst(b.revision, a.revision))
-    return true
+    return this.#stateAt(revision)
+  }
+
+  #stateAt(revision: bigint): State | undefined {
+    return this.#states.find((state) => state.revision === revision)
   }
 }
 
@@ -174,20 +190,23 @@ function revisionsToRead(writes: readonly Write[], skipped: ReadonlySet<Write>):
   })
 }
 
-/** Guesses a revision at which an invalid state was still valid, about `step` writes earlier. */
-function earlierRevision(
-  { entries, revision }: State,
-  issues: readonly ConfigIssue[],
-  step: number,
-): bigint {
+/** Returns the revisions of the fields that `issues` name, newest first. */
+function suspectRevisions({ entries }: State, issues: readonly ConfigIssue[]): bigint[] {
   const named = new Set(issues.map(({ path }) => path[0]))
-  const revisions = (of: readonly Entry[]) =>
-    [...new Set(of.map((e) => e.revision))].sort(newestFirst)
-  const suspect = revisions(entries.filter(({ key }) => named.has(key))).at(-1)
+  return revisionsOf(entries.filter(({ key }) => named.has(key)))
+}
+
+function revisionsOf(entries: readonly Entry[]): bigint[] {
+  return [...new Set(entries.map(({ revision }) => revision))].sort(newestFirst)
+}
+
+/** Guesses a revision at which an invalid state was still valid, about `step` writes earlier. */
+function earlierRevision(state: State, issues: readonly ConfigIssue[], step: number): bigint {
+  const suspect = suspectRevisions(state, issues).at(-1)
   if (suspect !== undefined) return suspect - 1n
   // The cause is a delete, or a rule across fields.
-  const earlier = revisions(entries).filter((written) => written < revision)
-  return earlier[step - 1] ?? earlier.at(-1) ?? revision - BigInt(step)
+  const earlier = revisionsOf(state.entries).filter((written) => written < state.revision)
+  return earlier[step - 1] ?? earlier.at(-1) ?? state.revision - BigInt(step)
 }
 
 /** Returns the writes that lead from `fields` at revision `start` through the later states. */

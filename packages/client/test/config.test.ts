@@ -442,6 +442,16 @@ describe('an invalid write', () => {
     await rejectedPaths(newIsolate({}), 'FAILED_PRECONDITION')
   })
 
+  test.each([30, 700])('does not stop a new isolate if there are %i of them', async (count) => {
+    const { config, other, network } = setUp(z.record(z.string(), z.int()), {})
+    for (const step of [{ kept: '1', reset: '1' }, { kept: '2' }]) await write(other, step)
+    for (let i = 0; i < count; i++) await write(other, { [`r${i}`]: '"x"' })
+    for (const step of [{ kept: '"x"' }, { reset: null }, { late: '3' }]) await write(other, step)
+    const { value, stale } = await config.snapshot()
+    expect([value, stale]).toEqual([{ kept: 2, late: 3 }, true])
+    expect(network.calls).toBeLessThanOrEqual(29)
+  })
+
   test('takes a bounded number of calls, however long the history of invalid values', async () => {
     const { config, other, network } = setUp(ZOD, { fallback: { rateLimit: 7 } })
     for (let i = 0; i < 60; i++) await other.put('app/rateLimit', String(-i))
