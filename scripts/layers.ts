@@ -155,6 +155,7 @@ const SHARED = [
   'src/cluster/names.ts',
   'src/cluster/regions.ts',
   'src/cluster/replicas.ts',
+  'src/limits/rollouts.ts',
   'src/schema/index.ts',
   'src/worker/http/loopback.ts',
 ]

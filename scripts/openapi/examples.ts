@@ -21,6 +21,8 @@ export const EXAMPLES: Readonly<Record<string, Body>> = {
   '/v3/watch': { create_request: { key: b('flags/dark'), start_revision: '1' } },
   '/v3/kv/deleterange': { key: b('lock'), prev_kv: true },
   '/v3/schema': { prefix: b('flags/') },
+  '/v3/rollout/report': { key: b('flags/.rollout/candidate'), create_revision: '2', trial: true },
+  '/v3/rollout/outcomes': { key: b('flags/.rollout/candidate'), create_revision: '2' },
   '/v3/history': { key: b('flags/'), range_end: b('flags0'), limit: '10' },
   '/v3/rollback': { key: b('lock'), revision: '3', dry_run: true },
   '/v3/kv/compaction': { revision: '2' },

@@ -60,6 +60,11 @@ export const FIELDS: Readonly<Record<string, string>> = {
   'GetSchemaResponse.mod_revision': 'The revision at which the schema was last written.',
   'GetSchemaResponse.prefixes': 'The prefixes that start with the requested one and have a schema.',
   'GetSchemaResponse.more': 'Whether the cluster has too many schemas to list them all.',
+  'ReportOutcomeRequest.key': 'The key of the rollout’s candidate.',
+  'ReportOutcomeRequest.create_revision': 'The revision at which that key was created.',
+  'ReportOutcomeRequest.stage': 'The index of the stage in which the request started.',
+  'ReportOutcomeRequest.trial': 'Whether the request was in the trial group.',
+  'GetOutcomesResponse.stages': 'The counts of each stage, up to the last one with a report.',
   'HistoryRequest.max_revision':
     'The newest revision to return. If 0, the latest revision is used.',
   'HistoryRequest.limit': 'The maximum number of revisions to return. If 0, the limit is 100.',

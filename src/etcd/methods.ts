@@ -35,6 +35,7 @@ type Handler =
   | 'status'
   | 'clusters'
   | 'settle'
+  | 'rollout'
 
 /** Specifies who may make a call while auth is enabled, and where that is checked. */
 type AccessRule =
@@ -88,6 +89,8 @@ type Flag =
   | 'password'
   /** Any member, including a learner, can serve it, unless the call's lane needs a quorum. */
   | 'anyMember'
+  /** It uses a member's memory, so every edge tries the voters in the same order. */
+  | 'sameMember'
   /** It uses neither keys nor an existing lease, so a binding with a key prefix may call it. */
   | 'keyless'
   /** It is never logged as slow, because it is internal or is expected to block. */
@@ -122,6 +125,8 @@ const METHODS = {
   // A dry run is served locally, with the same permission check.
   [Method.ROLLBACK]: row('keys', 'entry', 'ranges', null),
   [Method.GET_SCHEMA]: row('keys', 'user', 'quorum', null),
+  [Method.REPORT_OUTCOME]: row('rollout', 'read', 'local', null, 'sameMember'),
+  [Method.GET_OUTCOMES]: row('rollout', 'read', 'local', null, 'sameMember'),
   [Method.HASH_KV]: row('keys', 'root', 'slow', null, 'safeMode'),
   [Method.PUT]: row('write', 'entry', 'quorum', null),
   [Method.DELETE_RANGE]: row('write', 'entry', 'quorum', null),

@@ -103,7 +103,7 @@ const UNITS = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 } as const
 
 /** Parses a Go duration such as `1m30s` into milliseconds. */
 export function parseDuration(text: string): number {
-  const parts = [...text.matchAll(/([\d.]+)(ms|[hms])/g)]
+  const parts = [...text.matchAll(/(\d+\.?\d*|\.\d+)(ms|[hms])/g)]
   if (text === '' || parts.map(([part]) => part).join('') !== text)
     throw new InvalidArgumentError('Expected a duration such as 500ms, 5s or 1m30s.')
   return parts.reduce((sum, [, n, unit]) => sum + Number(n) * UNITS[unit as keyof typeof UNITS], 0)

@@ -3,17 +3,26 @@ import { waitUntil } from '#wait-until'
 import type { PrefixCache } from './cached.ts'
 import { type CallOptions, isWorker } from './caller.ts'
 import { skipInvalidWrites, type Valid } from './config-repair.ts'
-import { ConfigError, type ConfigIssue, type ConfigSnapshot } from './config-types.ts'
+import { Trials } from './config-trial.ts'
+import {
+  ConfigError,
+  type ConfigIssue,
+  type ConfigRunKey,
+  type ConfigRunOptions,
+  type ConfigSnapshot,
+  type ConfigWork,
+} from './config-types.ts'
 import { fieldsOf, type StoredFields, validate, withRevisionJSON } from './config-values.ts'
 import type { ConfigTarget } from './config-writer.ts'
 import { cancellationError } from './errors.ts'
 import { logError, MAX_WAIT_MS, report } from './outage.ts'
 import { PastStates } from './past-states.ts'
-import { type CachedOptions, fallbackOf, type Values } from './snapshot.ts'
+import { type CachedOptions, type CacheSnapshot, fallbackOf, type Values } from './snapshot.ts'
 import { pause, stopwatch } from './time.ts'
 
 /** How often reads that do not wait for it repeat a failed validation, in milliseconds. */
 const RETRY_MS = 1000
+const FAIL_AFTER_MS = 10_000
 
 /**
  * The validation of one version of the keys. Only success is final, because a validator may fail
@@ -44,12 +53,14 @@ export class ConfigReader<Output> {
   #lastValid: (Valid<Output> & { revision: bigint; read: number }) | undefined
   readonly #fallback: StoredFields[] = []
   readonly #past: PastStates
+  readonly #trials: Trials<Output>
 
   constructor(target: ConfigTarget<Output>, options: CachedOptions, resets: number) {
     this.resets = resets
     this.#target = target
     this.#options = options
     this.#past = new PastStates(target)
+    this.#trials = new Trials(target)
     const { fallback } = options
     this.#cache = target.keys.cached('', options)
     // Report an invalid fallback now, rather than in the outage that needs it.
@@ -60,7 +71,21 @@ export class ConfigReader<Output> {
   }
 
   async read(options: CallOptions): Promise<ConfigSnapshot<Output>> {
+    return this.#valueOf(await this.#cache.snapshot(options), options)
+  }
+
+  async run<T>(
+    key: ConfigRunKey,
+    work: ConfigWork<Output, T>,
+    { failAfter = FAIL_AFTER_MS, ...options }: ConfigRunOptions,
+  ): Promise<T> {
     const snapshot = await this.#cache.snapshot(options)
+    const { value, stale } = await this.#valueOf(snapshot, options)
+    // A stale copy may have missed the abort.
+    return this.#trials.run(stale ? null : snapshot.entries, value, key, work, failAfter)
+  }
+
+  async #valueOf(snapshot: CacheSnapshot, options: CallOptions): Promise<ConfigSnapshot<Output>> {
     const { entries, revision, stale, error } = snapshot
     const read = ++this.#readCount
     const check = this.#checks.get(entries) ?? { futileMs: -1 }

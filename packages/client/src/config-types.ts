@@ -1,5 +1,6 @@
 /** The public types and values of `q.config`, which its eager and lazy code share. */
 
+import type { CallOptions } from './caller.ts'
 import { type Code, QuorateError } from './errors.ts'
 import type { WriteResult } from './operations.ts'
 import type { CommitOptions } from './transaction.ts'
@@ -85,6 +86,32 @@ export interface ConfigSnapshot<Output> {
   readonly stale: boolean
   /** Why the value is stale. It is a `ConfigError` if the stored configuration is invalid. */
   readonly error: QuorateError | undefined
+}
+
+/**
+ * What `config.run` assigns to the trial or the control group, such as a user's ID. If it is null
+ * or undefined, the request is assigned at random.
+ */
+export type ConfigRunKey = string | number | bigint | null | undefined
+
+/** The part that one request has in a guarded rollout. */
+export interface ConfigTrial {
+  /** True if the request has received the candidate. Always false outside a rollout. */
+  readonly isTrial: boolean
+  /** Counts the request as failed, whatever it returns. Call it before the work has finished. */
+  fail(): void
+}
+
+/** The function that `config.run` calls with the configuration for one request. */
+export type ConfigWork<Output, T> = (value: Frozen<Output>, trial: ConfigTrial) => T | Promise<T>
+
+/** Options for `config.run`. `signal` and `timeout` apply only to reading the configuration. */
+export interface ConfigRunOptions extends CallOptions {
+  /**
+   * The time in milliseconds after which unfinished work counts as failed. The work itself is not
+   * interrupted. Defaults to 10,000.
+   */
+  readonly failAfter?: number | undefined
 }
 
 /** Options for `config.set`. */

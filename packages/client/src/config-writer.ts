@@ -1,6 +1,7 @@
 /** Validated, atomic changes to a configuration. Imported on the first write. */
 import type { PrefixCache } from './cached.ts'
 import type { Caller, CallOptions } from './caller.ts'
+import { CANDIDATE_KEY } from './candidate.ts'
 import { PLAIN } from './check.ts'
 import { applyChanges, skipInvalidWrites, type Valid } from './config-repair.ts'
 import {
@@ -96,7 +97,7 @@ export async function rollbackConfig<Output>(
   // The schema cannot vouch for other keys under the prefix, so do not restore them unasked.
   const message = 'this key has changed too, and is not a field. To restore it too, use q.rollback'
   const issues = preview.changes.flatMap(({ key }) =>
-    isFieldName(key) ? [] : { path: [key], message },
+    isFieldName(key) || key === CANDIDATE_KEY ? [] : { path: [key], message },
   )
   if (issues.length > 0) throw new ConfigError('INVALID_ARGUMENT', summary, issues)
   const write = async () => {

@@ -1,9 +1,12 @@
 import { CACHED_OPTIONS, resets } from './cached.ts'
 import type { CallOptions } from './caller.ts'
 import {
+  CALL,
   CALL_OPTIONS,
   COMMIT,
   check,
+  DURATION,
+  FUNCTION,
   is,
   isPlain,
   matching,
@@ -19,8 +22,11 @@ import type {
   ConfigPatch,
   ConfigResult,
   ConfigRollbackResult,
+  ConfigRunKey,
+  ConfigRunOptions,
   ConfigSetOptions,
   ConfigSnapshot,
+  ConfigWork,
   Frozen,
 } from './config-types.ts'
 import type { ConfigTarget } from './config-writer.ts'
@@ -59,6 +65,12 @@ const PATCH = is(
   'an object or a function',
   (value) => isPlain(value) || typeof value === 'function',
 )
+
+const RUN_PARAMETERS = {
+  key: is('a string, a number or undefined', (value) => Object(value) !== value),
+  work: FUNCTION,
+  options: settings({ ...CALL, failAfter: DURATION }),
+}
 
 /**
  * A typed, validated configuration that is read from memory, returned by `q.config`. Each top-level
@@ -100,6 +112,29 @@ export class Config<Input, Output = Input> {
    */
   async snapshot(options?: CallOptions): Promise<ConfigSnapshot<Output>> {
     check('snapshot', arguments, { options: CALL_OPTIONS })
+    return (await this.#loadReader()).read(options ?? {})
+  }
+
+  /**
+   * Calls `work` with the configuration, and returns its result. During a guarded rollout, the keys
+   * in the trial get the candidate, and the outcomes decide whether it is promoted. Work fails if
+   * it throws, returns a `Response` with a 5xx status, hangs, or calls `trial.fail()`. A thrown
+   * value with a `status` below 500, such as a redirect, is not a failure.
+   *
+   * ```ts
+   * const response = await config.run('ann', ({ rateLimit }) => Response.json({ rateLimit }))
+   * ```
+   */
+  async run<T>(
+    key: ConfigRunKey,
+    work: ConfigWork<Output, T>,
+    options: ConfigRunOptions = {},
+  ): Promise<T> {
+    check('run', arguments, RUN_PARAMETERS)
+    return (await this.#loadReader()).run(key, work, options)
+  }
+
+  async #loadReader(): Promise<ConfigReader<Output>> {
     // A test that resets the caches must also discard the last valid configuration.
     if (this.#reader?.resets !== resets) {
       const { ConfigReader } = await import('./lazy.ts')
@@ -107,7 +142,7 @@ export class Config<Input, Output = Input> {
       if (this.#reader?.resets !== resets)
         this.#reader = new ConfigReader(this.#target, this.#options, resets)
     }
-    return this.#reader.read(options ?? {})
+    return this.#reader
   }
 
   /**

@@ -18,9 +18,13 @@ export {
   type ConfigPatch,
   type ConfigResult,
   type ConfigRollbackResult,
+  type ConfigRunKey,
+  type ConfigRunOptions,
   type ConfigSchema,
   type ConfigSetOptions,
   type ConfigSnapshot,
+  type ConfigTrial,
+  type ConfigWork,
   type Frozen,
   RESET,
 } from './config-types.ts'

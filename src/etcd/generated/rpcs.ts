@@ -11,6 +11,8 @@ export type RpcName =
   | 'History'
   | 'Rollback'
   | 'GetSchema'
+  | 'ReportOutcome'
+  | 'GetOutcomes'
   | 'Watch'
   | 'LeaseGrant'
   | 'LeaseKeepAlive'
@@ -191,6 +193,34 @@ export const RPCS = {
     request: 'GetSchemaRequest',
     response: 'GetSchemaResponse',
     member: quorate.member.Method.GET_SCHEMA,
+    pages: null,
+  },
+  ReportOutcome: {
+    name: 'ReportOutcome',
+    id: 88,
+    grpcPath: '/quoratepb.Revisions/ReportOutcome',
+    paths: [ '/v3/rollout/report' ],
+    requestStream: false,
+    responseStream: false,
+    write: false,
+    blocking: false,
+    request: 'ReportOutcomeRequest',
+    response: 'ReportOutcomeResponse',
+    member: quorate.member.Method.REPORT_OUTCOME,
+    pages: null,
+  },
+  GetOutcomes: {
+    name: 'GetOutcomes',
+    id: 89,
+    grpcPath: '/quoratepb.Revisions/GetOutcomes',
+    paths: [ '/v3/rollout/outcomes' ],
+    requestStream: false,
+    responseStream: false,
+    write: false,
+    blocking: false,
+    request: 'GetOutcomesRequest',
+    response: 'GetOutcomesResponse',
+    member: quorate.member.Method.GET_OUTCOMES,
     pages: null,
   },
   Watch: {

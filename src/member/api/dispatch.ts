@@ -31,6 +31,7 @@ import { Maintenance } from './maintenance.ts'
 import { changeMembers } from './members.ts'
 import { ReadCalls } from './reads.ts'
 import { scopedRequestId } from './request-id.ts'
+import { RolloutCalls } from './rollouts.ts'
 import { SettleCalls } from './settle.ts'
 import { allowsSafeMode, Backups, continuesBackup, isLinearizable } from './snapshot.ts'
 import { StatusCalls } from './status.ts'
@@ -60,6 +61,7 @@ export class CallDispatcher {
   readonly #leaseCalls: LeaseCalls
   readonly #statusCalls: StatusCalls
   readonly #settleCalls: SettleCalls
+  readonly #rolloutCalls: RolloutCalls
   readonly #readCalls: ReadCalls
   readonly #writeResponses: WriteResponses
 
@@ -86,6 +88,7 @@ export class CallDispatcher {
     this.#leaseCalls = new LeaseCalls(replica, ports, context)
     this.#statusCalls = new StatusCalls(replica, ports, context)
     this.#settleCalls = new SettleCalls(replica, context)
+    this.#rolloutCalls = new RolloutCalls(replica, ports.clock, context)
     this.#writeResponses = new WriteResponses(
       replica,
       this.#maintenance,
@@ -140,13 +143,7 @@ export class CallDispatcher {
   /** Whether an earlier attempt of this write is waiting here. */
   #isPending(call: Call): boolean {
     if (!call.retry || !call.requestId?.length || this.#replica.store.restoring) return false
-    return this.#replica.writes.get(requireRequestId(this.#scoped(call))) !== undefined
-  }
-
-  /** Returns the call with its request ID scoped to the caller, if the client chose the ID. */
-  #scoped(call: Call): Call {
-    if (!call.clientAssignedId) return call
-    return { ...call, requestId: scopedRequestId(call, this.#replica.access.userName(call)) }
+    return this.#replica.writes.get(requireRequestId(scoped(this.#replica, call))) !== undefined
   }
 
   /**
@@ -178,7 +175,7 @@ export class CallDispatcher {
     const { access } = this.#replica
     const spec = methodSpec(incoming.method)
     if (!hasFlag(incoming.method, 'withoutState')) this.#requireState()
-    const call = this.#scoped(incoming)
+    const call = scoped(this.#replica, incoming)
     if (spec.handler === null)
       throw new EtcdError(Code.Unimplemented, 'quorate: this member does not support the method')
     if (spec.access === 'root') access.requireRoot(call)
@@ -221,6 +218,9 @@ export class CallDispatcher {
         return
       case 'settle':
         this.#settleCalls.handle(call, method, body, reply)
+        return
+      case 'rollout':
+        this.#rolloutCalls.handle(call, method, body, reply)
         return
       case 'clusters':
         this.#clusterCalls.handle(call, method, body, reply)
@@ -459,4 +459,10 @@ function checkFormat(
   if (isStateRequest(request) || flags.supports(request)) return null
   if (request.kind === 'rollback') return Errors.upgradeNotFinalized('a rollback')
   return recent === null ? Errors.upgradeNotFinalized('a write with a message') : null
+}
+
+/** Returns the call with its request ID scoped to the caller, if the client chose the ID. */
+function scoped({ access }: Replica, call: Call): Call {
+  if (!call.clientAssignedId) return call
+  return { ...call, requestId: scopedRequestId(call, access.userName(call)) }
 }

@@ -6,7 +6,8 @@
  *
  * A key that has a lease, now or at the earlier revision, belongs to the lease's holder and is
  * skipped. Deleting a held lock would admit a second holder, and restoring a released one would
- * block all waiters.
+ * block all waiters. The exception is the candidate of a guarded rollout, which is deleted, because
+ * a rollback must end the trial.
  */
 import { EMPTY, equalBytes } from '../../base/bytes.ts'
 import { MAX_ROLLBACK_BYTES, MAX_ROLLBACK_KEYS } from '../../limits.ts'
@@ -35,6 +36,8 @@ import { afterRevision } from '../tables/versions.ts'
 const NO_REVISION = revision(0)
 /** Roughly how many rows it takes to read a key at two revisions. */
 const ROWS_PER_KEY = 4
+/** The end of a candidate's key. It is CANDIDATE_KEY in the client. */
+const CANDIDATE = new TextEncoder().encode('.rollout/candidate')
 
 type RollbackOp = PutRequest | DeleteRangeRequest
 
@@ -70,10 +73,13 @@ export function* planRollback(
       // The key's row may show a later write, or this rollback's own before a restart.
       if (now === null || now.rev <= target) continue
       if (++touched > MAX_ROLLBACK_KEYS) return rejected(Result.RollbackTooLarge)
-      const wanted = ifLive(readAt(store, newest.key, target, budget))
+      const earlier = ifLive(readAt(store, newest.key, target, budget))
+      const isTrial = isCandidate(ifLive(now) ?? earlier)
+      const wanted = isTrial ? null : earlier
       const op = restore(ifLive(now), wanted)
       if (op === null) continue
-      if (isLeased(ifLive(now)) || isLeased(wanted)) skipped.push(op.key)
+      if (isTrial) ops.push(op)
+      else if (isLeased(ifLive(now)) || isLeased(wanted)) skipped.push(op.key)
       else {
         if (request.ifUnchangedSince !== 0 && now.rev > request.ifUnchangedSince)
           return rejected(Result.RollbackConflict)
@@ -104,6 +110,11 @@ function ifLive(version: Version | null): Version | null {
 
 function isLeased(version: Version | null): boolean {
   return version !== null && version.lease !== NO_LEASE
+}
+
+function isCandidate(version: Version | null): boolean {
+  const end = version?.key.subarray(-CANDIDATE.length) ?? EMPTY
+  return isLeased(version) && equalBytes(end, CANDIDATE)
 }
 
 /** Returns the operation that turns `now` into `wanted`, or null if they are the same. */

@@ -231,7 +231,13 @@ export namespace quorate {
             ROLLBACK = 271,
 
             /** GET_SCHEMA value */
-            GET_SCHEMA = 280
+            GET_SCHEMA = 280,
+
+            /** REPORT_OUTCOME value */
+            REPORT_OUTCOME = 290,
+
+            /** GET_OUTCOMES value */
+            GET_OUTCOMES = 291
         }
 
         /**

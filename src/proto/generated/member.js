@@ -105,6 +105,8 @@ export const quorate = $root.quorate = (() => {
          * @property {number} HISTORY=270 HISTORY value
          * @property {number} ROLLBACK=271 ROLLBACK value
          * @property {number} GET_SCHEMA=280 GET_SCHEMA value
+         * @property {number} REPORT_OUTCOME=290 REPORT_OUTCOME value
+         * @property {number} GET_OUTCOMES=291 GET_OUTCOMES value
          */
         member.Method = (function() {
             const valuesById = $Object.create(null), values = $Object.create(valuesById);
@@ -182,6 +184,8 @@ export const quorate = $root.quorate = (() => {
             values[valuesById[270] = "HISTORY"] = 270;
             values[valuesById[271] = "ROLLBACK"] = 271;
             values[valuesById[280] = "GET_SCHEMA"] = 280;
+            values[valuesById[290] = "REPORT_OUTCOME"] = 290;
+            values[valuesById[291] = "GET_OUTCOMES"] = 291;
             return values;
         })();
 

@@ -157,6 +157,11 @@ class PrefixChecker {
           rangeEnd: ONE_KEY,
         })
         return []
+      // Both requests start with the same fields.
+      case Method.REPORT_OUTCOME:
+      case Method.GET_OUTCOMES:
+        this.checkRange({ ...decode('GetOutcomesRequest', body ?? ONE_KEY), rangeEnd: ONE_KEY })
+        return []
       // A rollback never attaches a key to a lease.
       case Method.ROLLBACK:
         this.checkRange(decodeRollback(body))

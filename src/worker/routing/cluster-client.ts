@@ -7,6 +7,7 @@ import { noSuchCluster } from '../../cluster/list.ts'
 import { decodeList } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { type Code, Errors, EtcdError } from '../../errors.ts'
+import { hasFlag } from '../../etcd/methods.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { ClientCall, MemberClient, Target, VerifiedUser } from '../context/contract.ts'
@@ -200,7 +201,9 @@ class ClusterCall {
           location.key,
           point,
         )
-      : rankMembers(addresses, location.key, point, laneOf(call))
+      : hasFlag(call.method, 'sameMember')
+        ? rankMembers(addresses.toSorted(byName), null, null, laneOf(call))
+        : rankMembers(addresses, location.key, point, laneOf(call))
     const pending = callWithFailover(call, order, deadline, location, caller, firstSentAt)
     preloadPeers(call, order.slice(1), location, caller)
     const result = await pending
@@ -253,6 +256,8 @@ function continuationOrder(
     ...rankMembers(addresses, key, point, 'local').filter(({ object }) => object !== last?.object),
   ]
 }
+
+const byName = (a: MemberAddress, b: MemberAddress): number => (a.name < b.name ? -1 : 1)
 
 const PLAIN_DIRECTORY: Directory = {
   mayLookUp: () => true,

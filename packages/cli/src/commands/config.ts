@@ -3,18 +3,18 @@ import { createHash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import type { Client } from '@quorate/client'
 import { addName, isJson, minifyJson } from '@quorate/client/internal'
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { loadSchema } from '../config/load.ts'
 import { publish } from '../config/publish.ts'
 import { formatProblems, textToJson } from '../config/schemas.ts'
 import {
-  changedSinceReview,
   changesOf,
   commit,
   defaultOf,
   isDeclared,
   type Patch,
   parseValue,
+  ReviewConflict,
   readConfig,
   type StoredConfig,
   storedProblems,
@@ -30,6 +30,12 @@ import { paintFor, printable, warn } from '../output/terminal.ts'
 import { summarizeValue } from '../output/values.ts'
 import { confirm } from '../prompt.ts'
 import { usageError } from '../ranges.ts'
+import {
+  abortRollout,
+  addRolloutOptions,
+  type RolloutOptions,
+  runRollout,
+} from '../rollout/command.ts'
 import { addSettleOption, type SettleOption, settleIfRequested } from '../settle.ts'
 
 interface Options extends SettleOption {
@@ -71,13 +77,10 @@ keeps the type of its stored value, and a new field is a string unless the text 
     ),
   )
     .argument('[field=value...]', 'fields to set')
-    .option(
-      '--reset <field>',
-      'delete the key, so that the default applies (repeatable)',
-      (name, names: string[] = []) => [...names, name],
-    )
+    .addOption(resetOption())
     .addOption(messageOption())
     .action(set)
+  registerRollouts(define)
   define(
     'pull',
     'Write the stored fields to a file. It also works as the fallback of q.config.',
@@ -119,6 +122,36 @@ must export a schema that implements Standard JSON Schema, as those of Zod and A
     .option('--dry-run', 'check the schema and show the changes without publishing it')
     .addOption(messageOption())
     .action(publishFile)
+}
+
+function registerRollouts(
+  define: (name: string, description: string, ...examples: string[]) => Command,
+): void {
+  addRolloutOptions(
+    define(
+      'rollout',
+      `Change fields for a growing share of users, and undo the change if their requests fail.
+
+The app must serve requests with config.run. The fields change only after the last stage, and the
+rollout ends if this command does. Exits with 0 if the change was promoted, and with 1 otherwise.`,
+      'shop/ discount=30 -m "Try a larger discount"',
+      'shop/ discount=30 --stages 5,50 --bake 10m --check ./smoke-test.sh',
+    ),
+  )
+    .argument('[field=value...]', 'fields to set, as in "config set"')
+    .addOption(resetOption())
+    .addOption(messageOption())
+    .action(rollout)
+  define('abort', 'End a rollout, and wait until no reader has its candidate.', 'shop/')
+    .addOption(messageOption())
+    .action(abortRollout)
+}
+
+function resetOption(): Option {
+  return new Option(
+    '--reset <field>',
+    'delete the key, so that the default applies (repeatable)',
+  ).argParser((name, names: string[] = []) => [...names, name])
 }
 
 async function publishFile(prefix: string, source: string, options: Options, command: Command) {
@@ -182,7 +215,31 @@ async function set(
   options: Options,
   command: Command,
 ) {
-  const { reset = [] } = options
+  const { client, config, patch } = await readPatch(prefix, assignments, options, command)
+  const changes = changesOf(config, patch)
+  const revision = await commit(client, config, changes, options)
+  await report(command, client, config, changes, revision)
+}
+
+async function rollout(
+  prefix: string,
+  assignments: readonly string[],
+  options: Options & RolloutOptions,
+  command: Command,
+) {
+  const { config, patch } = await readPatch(prefix, assignments, options, command)
+  const changes = changesOf(config, patch)
+  process.stderr.write(formatChanges(config, changes, process.stderr))
+  await runRollout(config, changes, options, command)
+}
+
+/** Reads a configuration, and converts assignments to the types of its fields. */
+async function readPatch(
+  prefix: string,
+  assignments: readonly string[],
+  { reset = [] }: Options,
+  command: Command,
+) {
   if (assignments.length + reset.length === 0) throw usageError('expected FIELD=VALUE or --reset')
   const client = await connect(command)
   const config = await readConfig(client, prefix)
@@ -198,9 +255,7 @@ async function set(
       hasSchema ? textToJson(config.schema, name, text) : guessJson(config, name, text),
     )
   }
-  const changes = changesOf(config, patch)
-  const revision = await commit(client, config, changes, options)
-  await report(command, client, config, changes, revision)
+  return { client, config, patch }
 }
 
 /** Without a schema, the stored value is the only evidence of a field's type. */
@@ -262,7 +317,7 @@ async function diff(prefix: string, file: string, _: Options, command: Command) 
 async function push(prefix: string, file: string, options: Options, command: Command) {
   const { client, config, changes, id } = await compare(prefix, file, command)
   const { reviewed, yes } = options
-  if (changes.size > 0 && reviewed !== undefined && reviewed !== id) throw changedSinceReview()
+  if (changes.size > 0 && reviewed !== undefined && reviewed !== id) throw new ReviewConflict()
   if (changes.size > 0 && reviewed === undefined && !yes) {
     process.stderr.write(formatChanges(config, changes, process.stderr))
     if (!(await confirm('Push these changes?')))

@@ -24,8 +24,12 @@ export interface StoredConfig {
 /** The new JSON of each field. Undefined resets the field. */
 export type Patch = ReadonlyMap<string, Uint8Array | undefined>
 
-export async function readConfig(client: Client, prefix: string): Promise<StoredConfig> {
+export function checkPrefix(prefix: string): void {
   if (!/(^|\/)$/.test(prefix)) throw usageError(`the prefix "${prefix}" must end with "/"`)
+}
+
+export async function readConfig(client: Client, prefix: string): Promise<StoredConfig> {
+  checkPrefix(prefix)
   const fields = new Map<string, Entry>()
   let revision = 0n
   for await (const page of readPages(client, Buffer.from(prefix))) {
@@ -117,7 +121,6 @@ export async function commit(
     throw new CommandError(
       `Nothing was written, because ${changes.size} changes do not fit in one transaction. The limit is ${MAX_TXN_OPS - 1}.`,
     )
-  const keyOf = (name: string) => Buffer.from(config.prefix + name)
   // A range comparison cannot see a delete. If there are too many fields to compare each,
   // the delete of one that is not written here counts as having followed this transaction.
   const compared = [...new Set([...changes.keys(), ...config.fields.keys()])].slice(
@@ -126,24 +129,35 @@ export async function commit(
   )
   const guards: Input<TxnRequest>['compare'] = compared.map((name) => {
     const mod_revision = config.fields.get(name)?.revision ?? 0n
-    return { key: keyOf(name), target: 'MOD', result: 'EQUAL', mod_revision }
+    return { key: Buffer.from(config.prefix + name), target: 'MOD', result: 'EQUAL', mod_revision }
   })
   const { succeeded, header } = await client.call(Txn, {
     compare: isGuarded ? [noPutSince(config), ...guards] : [],
-    success: [...changes].map(([name, value]) => {
-      const key = keyOf(name)
-      return value ? { request_put: { key, value } } : { request_delete_range: { key } }
-    }),
+    success: operationsOf(config, changes),
     quorate_message: message,
   })
-  if (!succeeded) throw changedSinceReview()
+  if (!succeeded) throw new ReviewConflict()
   return header?.revision ?? 0n
 }
 
-export function changedSinceReview(): CommandError {
-  return new CommandError(
-    'Nothing was written, because the configuration, its schema or the file has changed since the diff.',
-    undefined,
-    'Review it again with "quorate config diff".',
-  )
+/** Throws if the cluster would reject these changes. It checks a branch even if it does not run. */
+export async function checkCommit(client: Client, config: StoredConfig, changes: Patch) {
+  await client.call(Txn, { failure: operationsOf(config, changes) })
+}
+
+function operationsOf({ prefix }: StoredConfig, changes: Patch): Input<TxnRequest>['success'] {
+  return [...changes].map(([name, value]) => {
+    const key = Buffer.from(prefix + name)
+    return value ? { request_put: { key, value } } : { request_delete_range: { key } }
+  })
+}
+
+export class ReviewConflict extends CommandError {
+  constructor() {
+    super(
+      'Nothing was written, because the configuration, its schema or the file has changed since the diff.',
+      undefined,
+      'Review it again with "quorate config diff".',
+    )
+  }
 }

@@ -8,6 +8,8 @@ export type RpcName =
   | 'History'
   | 'Rollback'
   | 'GetSchema'
+  | 'ReportOutcome'
+  | 'GetOutcomes'
   | 'Watch'
   | 'LeaseGrant'
   | 'LeaseKeepAlive'
@@ -147,6 +149,26 @@ export const RPCS = {
     id: 87,
     grpcPath: '/quoratepb.Revisions/GetSchema',
     paths: [ '/v3/schema' ],
+    requestStream: false,
+    responseStream: false,
+    write: false,
+    blocking: false,
+  },
+  ReportOutcome: {
+    name: 'ReportOutcome',
+    id: 88,
+    grpcPath: '/quoratepb.Revisions/ReportOutcome',
+    paths: [ '/v3/rollout/report' ],
+    requestStream: false,
+    responseStream: false,
+    write: false,
+    blocking: false,
+  },
+  GetOutcomes: {
+    name: 'GetOutcomes',
+    id: 89,
+    grpcPath: '/quoratepb.Revisions/GetOutcomes',
+    paths: [ '/v3/rollout/outcomes' ],
     requestStream: false,
     responseStream: false,
     write: false,

@@ -67,6 +67,8 @@ export const RPC_ROWS: Readonly<Record<RpcName, readonly [Row, ...Row[]]>> = {
     row([...UNPREFIXED, 'prefixedBinding'], { prefix: b64('a/') }),
     row(UNPREFIXED, { prefix: '' }),
   ],
+  ReportOutcome: [row(READERS, { key }), row(ROOTS, { key: b64('other') })],
+  GetOutcomes: [row(READERS, { key }), row(ROOTS, { key: b64('other') })],
   Watch: [row(READERS, { create_request: folder }), row(ROOTS, { create_request: wider })],
 
   LeaseGrant: [row(USERS, { TTL: 3600 })],

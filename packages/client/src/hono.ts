@@ -1,0 +1,50 @@
+/** Middleware for [Hono](https://hono.dev). It imports only Hono's types. */
+import type { Context, MiddlewareHandler } from 'hono'
+import { check, FUNCTION, is, optional, PLAIN } from './check.ts'
+import type { Config } from './config.ts'
+import type { ConfigRunKey, ConfigRunOptions, ConfigTrial, Frozen } from './config-types.ts'
+
+/** The variables that `withConfig` sets. Use it as the `Variables` of your app's type. */
+export interface ConfigVariables<Output> {
+  /** The configuration for this request. */
+  config: Frozen<Output>
+  trial: ConfigTrial
+}
+
+/**
+ * Returns middleware that runs the later handlers in `config.run`, and sets `c.var.config`. `keyOf`
+ * returns the ID of the request's user.
+ *
+ * ```ts
+ * import { withConfig } from '@quorate/client/hono'
+ * import { Hono } from 'hono'
+ *
+ * const app = new Hono()
+ *   .use(withConfig(config, (c) => c.req.header('cf-connecting-ip')))
+ *   .get('/', (c) => c.json(c.var.config))
+ * ```
+ */
+export function withConfig<Input, Output>(
+  config: Config<Input, Output>,
+  keyOf: (c: Context) => ConfigRunKey | Promise<ConfigRunKey>,
+  options?: ConfigRunOptions,
+): MiddlewareHandler<{ Variables: ConfigVariables<Output> }> {
+  check('withConfig', [config, keyOf, options], {
+    config: is('the result of q.config', (value) => value?.run),
+    keyOf: FUNCTION,
+    options: optional(PLAIN),
+  })
+  return async (c, next) => {
+    const work = async (value: Frozen<Output>, trial: ConfigTrial) => {
+      c.set('config', value)
+      c.set('trial', trial)
+      await next()
+      // Hono has already turned an exception into a response, which may even have status 200.
+      if (c.error) throw c.error
+      return c.res
+    }
+    await config.run(await keyOf(c), work, options).catch((thrown: unknown) => {
+      if (c.error === undefined || thrown !== c.error) throw thrown
+    })
+  }
+}

@@ -1,0 +1,26 @@
+/** Limits on counting the outcomes of guarded rollouts. */
+
+/**
+ * The reports per second that a member counts, for all rollouts together. If exceeded:
+ * `tooManyRequests` for the busiest users, whose clients stop reporting for a few seconds. Test:
+ * `test/worker/service/rollouts.test.ts`
+ */
+export const MAX_REPORTS_PER_SECOND = 250
+
+/**
+ * The stages of a rollout, including the first, in which no request is in the trial. If exceeded:
+ * `InvalidArgument`. Test: `test/worker/service/rollouts.test.ts`
+ */
+export const MAX_ROLLOUT_STAGES = 10
+
+/**
+ * The length of the key of a rollout's candidate. If exceeded: `InvalidArgument`. Test:
+ * `test/worker/service/rollouts.test.ts`
+ */
+export const MAX_CANDIDATE_KEY_BYTES = 512
+
+/**
+ * The rollouts whose counts a member keeps. It evicts the least recently used. Reports cannot fill
+ * this between two polls of a driver, so they cannot evict a running rollout.
+ */
+export const MAX_COUNTED_ROLLOUTS = 4 * MAX_REPORTS_PER_SECOND
