@@ -1,6 +1,6 @@
 /** Runs a local cluster. */
 import { once } from 'node:events'
-import { existsSync, watch } from 'node:fs'
+import { existsSync, readdirSync, watch } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Command } from 'commander'
@@ -116,11 +116,7 @@ function parseSchemaFlag(flag: string) {
 async function runOnChange(directory: string, signal: AbortSignal, task: () => Promise<unknown>) {
   let last = task()
   let isQueued = false
-  // A project's root has too many files to watch.
-  const recursive = !['node_modules', 'package.json'].some((name) =>
-    existsSync(join(directory, name)),
-  )
-  watch(directory, { recursive, signal, persistent: false }, (_, name) => {
+  const onChange = (_: string, name: string | null): void => {
     if (isQueued || !/\.([cm]?[jt]s|json)$/.test(name ?? '')) return
     isQueued = true
     // An editor may save a file in several steps.
@@ -128,8 +124,22 @@ async function runOnChange(directory: string, signal: AbortSignal, task: () => P
       isQueued = false
       return signal.aborted || task()
     })
-  }).on('error', ({ message }) => warn(`Cannot watch ${directory}: ${message}\n`))
+  }
+  // On Linux, a recursive watch loses track of a file once an editor has saved it by replacing it.
+  for (const path of sourceDirectories(directory))
+    watch(path, { signal, persistent: false }, onChange).on('error', ({ message }) =>
+      warn(`Cannot watch ${path}: ${message}\n`),
+    )
   await last
+}
+
+/** Returns a directory and its descendants, except below a project's root, which has too many. */
+function sourceDirectories(directory: string): string[] {
+  const entries = readdirSync(directory, { withFileTypes: true })
+  if (entries.some(({ name }) => ['node_modules', 'package.json'].includes(name)))
+    return [directory]
+  const children = entries.filter((entry) => entry.isDirectory())
+  return [directory, ...children.flatMap(({ name }) => sourceDirectories(join(directory, name)))]
 }
 
 /** Reports whether no key has ever been written to the cluster. Waits for its first election. */

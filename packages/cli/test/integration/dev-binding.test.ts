@@ -1,7 +1,7 @@
 /** Tests `quorate dev` and the Vite plugin in a Wrangler project with a service binding. */
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, test } from 'vitest'
@@ -39,7 +39,8 @@ function createProject() {
   const filler = Object.fromEntries(Array.from({ length: 200 }, (_, i) => [`filler/${i}`, 'x']))
   const seed = { ...filler, 'app/greeting': 'hello', secret: 'x' }
   writeFileSync(join(cwd, 'seed.json'), JSON.stringify(seed))
-  writeFileSync(join(cwd, 'config.ts'), schemaModule('greeting: z.string()'))
+  mkdirSync(join(cwd, 'src'))
+  writeFileSync(join(cwd, 'src/config.ts'), schemaModule('greeting: z.string()'))
   symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'))
   const env = {
     ...process.env,
@@ -68,7 +69,7 @@ test('an app reads seeded data through its binding, also after losing a region',
     '--seed',
     'seed.json',
     '--schema',
-    'app/=config.ts',
+    'app/=src/config.ts',
     '--',
     ...app,
   ]
@@ -81,8 +82,13 @@ test('an app reads seeded data through its binding, also after losing a region',
   const read = async () => (await fetch(READY.exec(output)?.[1] ?? '')).text()
   await expect.poll(read, { timeout: 120_000 }).toBe('hello denied')
   expect(output).toContain('+ app/greeting  a string')
-  writeFileSync(join(project.cwd, 'config.ts'), schemaModule('greeting: z.string(), n: z.int()'))
-  await expect.poll(() => output, { timeout: 120_000 }).toContain('+ app/n  an integer')
+  // Many editors save a file by replacing it.
+  const file = join(project.cwd, 'src/config.ts')
+  for (const name of ['first', 'second', 'third']) {
+    writeFileSync(`${file}.tmp`, schemaModule(`greeting: z.string(), ${name}: z.int()`))
+    renameSync(`${file}.tmp`, file)
+    await expect.poll(() => output, { timeout: 120_000 }).toContain(`+ app/${name}  an integer`)
+  }
   expect((await node([CLI, 'fault', 'kill', 'wnam'], project)).stdout).toMatch(/m1 +wnam +killed/)
   await expect.poll(read, { timeout: 120_000 }).toBe('hello denied')
 
