@@ -134,6 +134,7 @@ async function publishFile(prefix: string, source: string, options: Options, com
 
 async function get(prefix: string, field: string | undefined, _: Options, command: Command) {
   const config = await readConfig(await connect(command), prefix)
+  warnIfUnused(config)
   const { schema, fields } = config
   const rows = [...new Set([...schema.fields.keys(), ...fields.keys()])].map((name) => {
     const stored = fields.get(name)?.value
@@ -200,7 +201,14 @@ async function set(
   }
   const changes = changesOf(config, patch)
   const revision = await commit(client, config, changes, options)
+  warnIfUnused(config)
   await report(command, client, config, changes, revision)
+}
+
+/** Warns if a prefix had no schema and no fields when it was read, which suggests a typo. */
+function warnIfUnused({ prefix, published, fields }: StoredConfig): void {
+  if (published.revision === 0n && fields.size === 0)
+    warn(`Warning: no schema or field was found under "${prefix}". Check the prefix.\n`)
 }
 
 /** Without a schema, the stored value is the only evidence of a field's type. */
@@ -267,7 +275,7 @@ async function push(prefix: string, file: string, options: Options, command: Com
     process.stderr.write(formatChanges(config, changes, process.stderr))
     if (!(await confirm('Push these changes?')))
       throw new CommandError(
-        'Nothing was written.',
+        'Nothing was written, because the changes were not confirmed.',
         EXIT.error,
         `To push exactly this, use --reviewed ${id}`,
       )

@@ -130,6 +130,15 @@ test('a pulled file has no drift, and is a fallback with the same values', async
   expect(await config.get()).toEqual({ ...fallback, discount: 10 })
 })
 
+test('get and set warn about a prefix without a schema or fields', async () => {
+  const { run } = await setUp()
+  const warning = 'Warning: no schema or field was found under "shp/"'
+  expect((await run('config', 'get', 'shp/')).err).toContain(warning)
+  expect((await run('config', 'set', 'shp/', 'sale=true')).err).toContain(warning)
+  expect((await run('config', 'get', 'shp/')).err).toBe('')
+  expect((await run('config', 'get', 'shop/')).err).toBe('')
+})
+
 async function reviewed() {
   const context = await setUp({ sale: 'true', discount: '5', banner: '"Old"' })
   const path = context.file({ sale: true, discount: 30 })
