@@ -167,6 +167,7 @@ async function publishFile(prefix: string, source: string, options: Options, com
 
 async function get(prefix: string, field: string | undefined, _: Options, command: Command) {
   const config = await readConfig(await connect(command), prefix)
+  warnIfUnused(config)
   const { schema, fields } = config
   const rows = [...new Set([...schema.fields.keys(), ...fields.keys()])].map((name) => {
     const stored = fields.get(name)?.value
@@ -255,7 +256,14 @@ async function readPatch(
       hasSchema ? textToJson(config.schema, name, text) : guessJson(config, name, text),
     )
   }
+  warnIfUnused(config)
   return { client, config, patch }
+}
+
+/** Warns if a prefix had no schema and no fields when it was read, which suggests a typo. */
+function warnIfUnused({ prefix, published, fields }: StoredConfig): void {
+  if (published.revision === 0n && fields.size === 0)
+    warn(`Warning: no schema or field was found under "${prefix}". Check the prefix.\n`)
 }
 
 /** Without a schema, the stored value is the only evidence of a field's type. */
@@ -322,7 +330,7 @@ async function push(prefix: string, file: string, options: Options, command: Com
     process.stderr.write(formatChanges(config, changes, process.stderr))
     if (!(await confirm('Push these changes?')))
       throw new CommandError(
-        'Nothing was written.',
+        'Nothing was written, because the changes were not confirmed.',
         EXIT.error,
         `To push exactly this, use --reviewed ${id}`,
       )
