@@ -14,6 +14,7 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
     title: 'Guides',
     pages: [
       'docs/guides/configuration.md',
+      'docs/guides/rollouts.md',
       'docs/guides/feature-flags.md',
       'docs/guides/locks.md',
       'docs/guides/leader-election.md',
@@ -62,6 +63,7 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
       'docs/internals/sleep.md',
       'docs/internals/settle.md',
       'docs/internals/schemas.md',
+      'docs/internals/rollouts.md',
       'docs/internals/membership.md',
       'docs/internals/edge.md',
       'docs/internals/memory.md',

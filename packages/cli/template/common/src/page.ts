@@ -7,12 +7,13 @@ const PRODUCTS = [
 ]
 
 /** Renders the shop. `discount` is a percentage. With `dashboardUrl`, the page updates itself. */
-export function page(banner: string, discount: number, dashboardUrl?: string) {
+export function page(banner: string, discount: number, currency: string, dashboardUrl?: string) {
+  const { format } = new Intl.NumberFormat('en', { style: 'currency', currency })
   const rows = PRODUCTS.map(
     ({ name, price }) => html`<li>
       <span>${name}</span>
-      ${discount > 0 && html`<s>${dollars(price)}</s>`}
-      <b>${dollars(price * (1 - discount / 100))}</b>
+      ${discount > 0 && html`<s>${format(price)}</s>`}
+      <b>${format(price * (1 - discount / 100))}</b>
     </li>`,
   )
   return html`<!doctype html>
@@ -31,10 +32,6 @@ export function page(banner: string, discount: number, dashboardUrl?: string) {
       </main>
       ${dashboardUrl && developmentFooter(dashboardUrl)}
     </html>`
-}
-
-function dollars(amount: number): string {
-  return `$${amount.toFixed(2)}`
 }
 
 function developmentFooter(dashboardUrl: string) {
