@@ -39,6 +39,8 @@ export class PrefixSchema {
   readonly fields: ReadonlyMap<string, JSONSchema>
   /** The schema of every other field, as in a record. Null if there may be no others. */
   readonly others: JSONSchema | null
+  /** Whether readers ignore a field that is not declared, such as one that has been retired. */
+  readonly ignoresOthers: boolean
   /** The fields that every valid configuration has. Deleting one is not prevented. */
   readonly required: readonly string[]
   /** The work that parsing took, in the units of MAX_SCHEMA_STEPS. */
@@ -69,6 +71,7 @@ export class PrefixSchema {
       throw new SchemaError('it has too many fields for a union or an intersection')
     this.fields = new Map([...names].map((name) => [name, fieldOf(root, name) ?? true]))
     this.others = fieldOf(root, null) ?? null
+    this.ignoresOthers = objects.every((node) => node.additionalProperties === undefined)
     const records = objects.filter(isRecord)
     this.#names = anyOf(records.map(({ propertyNames = true }) => propertyNames))
     this.required = (root as SchemaObject).required ?? []

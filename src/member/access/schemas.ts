@@ -37,7 +37,11 @@ const SLASH = 0x2f
 const SCHEMA_KEYS = new TextEncoder().encode(SCHEMA_KEY_PREFIX)
 
 /** The parts of a put that a schema concerns. */
-type Put = Pick<PutRequest, 'key' | 'value' | 'lease'> & Partial<Pick<PutRequest, 'ignoreValue'>>
+interface Put extends Pick<PutRequest, 'key' | 'value' | 'lease'> {
+  readonly ignoreValue?: boolean
+  /** Whether a rollback restores the value. */
+  readonly isRestored?: boolean
+}
 
 /** The prefixes that have a schema. `isComplete` is false if there are too many to list. */
 interface Listing {
@@ -136,7 +140,7 @@ export class Schemas {
   }
 
   #checkField(
-    { key, value, ignoreValue }: Put,
+    { key, value, ignoreValue, isRestored }: Put,
     budget: Budget,
     parsed: Map<string, PrefixSchema | null>,
   ): EtcdError | null {
@@ -149,7 +153,10 @@ export class Schemas {
       // A restore can bring a malformed schema, which then enforces nothing.
       parsed.set(id, schema instanceof PrefixSchema ? schema : null)
     }
-    const issue = parsed.get(id)?.check(textOf(key.subarray(prefix.length)), value, budget)
+    const [schema, name] = [parsed.get(id), textOf(key.subarray(prefix.length))]
+    // A field that has been retired since must not block a rollback.
+    if (isRestored && schema?.ignoresOthers && !schema.fields.has(name)) return null
+    const issue = schema?.check(name, value, budget)
     if (!issue) return null
     const at = issue.path.length > 0 ? ` at ${issue.path.join('.').slice(0, 200)}` : ''
     return Errors.invalidValue(quote(key) + at, issue.message)

@@ -359,7 +359,7 @@ export class ReadCalls {
 function checkRestored(schemas: Schemas, dryRun: WriteResponse, call: Call): EtcdError | null {
   const events = dryRun.kind === 'rollback' ? dryRun.events : []
   return schemas.checkPuts(
-    events.flatMap(({ kv, deleted }) => (deleted ? [] : [kv])),
+    events.flatMap(({ kv, deleted }) => (deleted ? [] : { ...kv, isRestored: true })),
     accountOf(call).principal,
   )
 }

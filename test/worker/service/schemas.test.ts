@@ -81,6 +81,19 @@ test('a rollback and its dry run are checked by the values that they would resto
   expect(m1.get('shop/discount')).toBe('1')
 })
 
+test.each([
+  [undefined, ''],
+  [false, expect.stringContaining('no such field')],
+])('a rollback restores a retired field, unless others are %s', async (others, error) => {
+  const d = Deployment.single()
+  const revision = d.cluster.m1.put('shop/retired', '1')
+  await d.ok('/v3/kv/deleterange', { key: b64('shop/retired') })
+  d.cluster.m1.put(SHOP, JSON.stringify({ properties: { discount }, additionalProperties: others }))
+  expect(await d.errorMessage('/v3/rollback', { key: b64('shop/retired'), revision })).toEqual(
+    error,
+  )
+})
+
 test('a schema takes effect however it is written, and ends when it is deleted', async () => {
   const d = Deployment.single()
   const { m1 } = d.cluster
