@@ -67,7 +67,10 @@ const PATCH = is(
 )
 
 const RUN_PARAMETERS = {
-  key: is('a string, a number or undefined', (value) => Object(value) !== value),
+  key: is(
+    'a string, a number or undefined',
+    (value) => value === null || /string|number|bigint|undefined/.test(typeof value),
+  ),
   work: FUNCTION,
   options: settings({ ...CALL, failAfter: DURATION }),
 }

@@ -31,7 +31,7 @@ export function printable(text: string | Uint8Array, hasLines = false): string {
       .replace(/[^ -~]/g, escaped)
   return Buffer.from(text)
     .toString()
-    .replace(CONTROL, (char) => (hasLines && LAYOUT.test(char) ? char : escaped(char)))
+    .replace(CONTROL, (char: string) => (hasLines && LAYOUT.test(char) ? char : escaped(char)))
 }
 
 function escaped(char: string): string {
