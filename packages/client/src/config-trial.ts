@@ -57,9 +57,9 @@ export class Trials<Output> {
       end(result instanceof Response && result.status >= 500)
       return result
     } catch (thrown) {
-      // Frameworks throw redirects and client errors.
+      // Frameworks throw redirects and client errors. An Error's status may be an upstream API's.
       const { status } = Object(thrown)
-      end(!(status >= 200 && status < 500))
+      end(thrown instanceof Error || !(status >= 200 && status < 500))
       throw thrown
     }
   }

@@ -122,7 +122,7 @@ export class Config<Input, Output = Input> {
    * Calls `work` with the configuration, and returns its result. During a guarded rollout, the keys
    * in the trial get the candidate, and the outcomes decide whether it is promoted. Work fails if
    * it throws, returns a `Response` with a 5xx status, hangs, or calls `trial.fail()`. A thrown
-   * value with a `status` below 500, such as a redirect, is not a failure.
+   * redirect, or any value with a `status` below 500 that is not an `Error`, is not a failure.
    *
    * ```ts
    * const response = await config.run('ann', ({ rateLimit }) => Response.json({ rateLimit }))

@@ -40,11 +40,9 @@ export function withConfig<Input, Output>(
       c.set('trial', trial)
       await next()
       // Hono has already turned an exception into a response, which may even have status 200.
-      if (c.error) throw c.error
-      return c.res
+      // Only an HTTPException, which has `getResponse`, is a deliberate response.
+      if (c.res.status >= 500 || (c.error && !('getResponse' in c.error))) trial.fail()
     }
-    await config.run(await keyOf(c), work, options).catch((thrown: unknown) => {
-      if (c.error === undefined || thrown !== c.error) throw thrown
-    })
+    await config.run(await keyOf(c), work, options)
   }
 }

@@ -17,6 +17,8 @@ useJumpingClock()
 
 const Shop = z.object({ discount: z.int().max(50).default(0), sale: z.boolean().default(true) })
 const USERS = Array.from({ length: 2000 }, (_, i) => `user${i}`)
+/** The clients of HTTP APIs throw such errors. */
+const UPSTREAM_ERROR = Object.assign(new Error('no such model'), { status: 404 })
 
 async function setUp() {
   const d = Deployment.single()
@@ -131,6 +133,7 @@ test.each<[string, ConfigWork<unknown, unknown>, boolean]>([
   ['responds with 500', () => new Response(null, { status: 500 }), true],
   ['throws', () => Promise.reject(null), true],
   ['throws a redirect', () => Promise.reject(Response.redirect('https://example.com')), false],
+  ["throws an upstream API's 404", () => Promise.reject(UPSTREAM_ERROR), true],
   ['reports a failure', (_, trial) => trial.fail(), true],
   ['is slow', () => sleep(900), false],
   ['is too slow', () => sleep(1100), true],
@@ -173,15 +176,17 @@ test('the Hono middleware sets the configuration, and counts exceptions and 5xx'
     .get('/own', (c) => c.text(String(c.var.trial.fail())))
     .get('/401', () => Promise.reject(new HTTPException(401)))
     .get('/throws', () => Promise.reject(new Error('broken')))
+    .get('/upstream', () => Promise.reject(UPSTREAM_ERROR))
     .onError((error, c) => (error instanceof HTTPException ? error.getResponse() : c.text('sorry')))
   const results: unknown[] = []
-  for (const path of ['/ok', '/503', '/own', '/401', '/throws', '/missing'])
+  for (const path of ['/ok', '/503', '/own', '/401', '/throws', '/upstream', '/missing'])
     results.push([(await app.request(path)).status, ...(await failures())])
   expect(results).toEqual([
     [200, false],
     [503, true],
     [200, true],
     [401, false],
+    [200, true],
     [200, true],
     [404, false],
   ])
