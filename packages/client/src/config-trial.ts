@@ -6,9 +6,10 @@ import { fieldsOf, isFieldName, type Validation, validate } from './config-value
 import type { ConfigTarget } from './config-writer.ts'
 import type { Entry } from './entry.ts'
 import { toBytes } from './keys.ts'
+import { MAX_WAIT_MS } from './outage.ts'
 import { ReportOutcome } from './rpc.ts'
 import type { Values } from './snapshot.ts'
-import { after, stopwatch } from './time.ts'
+import { after, pause, stopwatch } from './time.ts'
 
 /** How long an isolate sends no reports after one has failed, in milliseconds. */
 const PAUSE_MS = 5000
@@ -48,11 +49,15 @@ export class Trials<Output> {
     const end = this.#observe(trial, isAssigned, failAfter)
     const fail = () => end(true)
     try {
-      if (isAssigned) trial.validation ??= await this.#validate(entries, trial.candidate)
+      // The validator may hang. If it throws, `validation` also stays undefined.
+      if (isAssigned && trial.validation === undefined) {
+        const validating = this.#validate(entries, trial).catch(() => {})
+        await pause(MAX_WAIT_MS, undefined, validating)
+      }
       const own = isAssigned ? trial.validation : undefined
-      // A candidate that this app rejects must not pass, but need not harm the request.
-      if (own?.issues) fail()
       const isTrial = own !== undefined && !own.issues
+      // A candidate that this app has not accepted must not pass, but need not harm the request.
+      if (isAssigned && !isTrial) fail()
       const result = await work(isTrial ? own.value : stable, { isTrial, fail })
       end(result instanceof Response && result.status >= 500)
       return result
@@ -64,12 +69,13 @@ export class Trials<Output> {
     }
   }
 
-  #validate(entries: Values['entries'], { set, reset }: Candidate) {
+  async #validate(entries: Values['entries'], trial: Trial<Output>): Promise<void> {
+    const { set, reset } = trial.candidate
     const fields = fieldsOf(entries.values())
     for (const name of reset) fields.delete(name)
     for (const [name, value] of Object.entries(set))
       if (isFieldName(name)) fields.set(name, toBytes(JSON.stringify(value)))
-    return validate(this.#target.schema, fields)
+    trial.validation = await validate(this.#target.schema, fields)
   }
 
   /**

@@ -127,6 +127,20 @@ test("a candidate that the app's schema rejects harms nobody, and counts as a fa
   expect([await discount(), await failures()]).toEqual([10, [true]])
 })
 
+test('a candidate whose validation hangs or throws does not hold up or fail a request', async () => {
+  const { q, keys, publish, failures } = await setUp()
+  const Hanging = Shop.refine(async ({ discount }) => discount !== 30 || new Promise(() => {}))
+  const config = q.config('shop/', Hanging)
+  const discount = () => config.run('ann', (value) => value.discount)
+  await publish({ set: { discount: 'deep' } })
+  const entry = await keys.get(CANDIDATE_KEY)
+  const deep = entry?.text().replace('"deep"', '['.repeat(20_000) + ']'.repeat(20_000))
+  await keys.put(CANDIDATE_KEY, deep ?? '', { lease: entry?.lease })
+  expect([await discount().catch(String), await failures()]).toEqual([10, [true]])
+  await publish()
+  expect([await Promise.race([discount(), sleep(3000)]), await failures()]).toEqual([10, [true]])
+})
+
 test.each<[string, ConfigWork<unknown, unknown>, boolean]>([
   ['returns', () => ({ status: 500 }), false],
   ['responds with 404', () => new Response(null, { status: 404 }), false],
