@@ -84,6 +84,8 @@ export async function runRollout(
   }
   const client = await connect(command, { timeout: Math.max(commandTimeout, MIN_TIMEOUT_MS) })
   const { check } = options
+  // A closed stdout ends the process with the current code, and 0 would mean promoted.
+  process.exitCode = EXIT.error
   const { abortReason, revision } = await rollOut(client, config, changes, {
     ...options,
     check: check === undefined ? undefined : (...args) => runCheck(check, ...args),
@@ -97,7 +99,7 @@ export async function runRollout(
   warn(
     isPromoted ? `Every reader of ${prefix} has the change.\n` : 'No reader has the candidate.\n',
   )
-  if (!isPromoted) process.exitCode = EXIT.error
+  if (isPromoted) process.exitCode = 0
 }
 
 export async function abortRollout(
