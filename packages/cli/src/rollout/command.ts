@@ -14,7 +14,7 @@ import { write } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
 import { usageError } from '../ranges.ts'
 import { settleWithProgress } from '../settle.ts'
-import { interruptSignal } from '../signals.ts'
+import { interruptSignal, withDeferredSignals } from '../signals.ts'
 import { deleteCandidate, type Plan, type Progress, rollOut } from './driver.ts'
 import { describeOutcomes } from './verdict.ts'
 
@@ -125,11 +125,28 @@ async function settle(client: Client, revision: bigint): Promise<void> {
   })
 }
 
-async function runCheck(command: string, percent: number, signal: AbortSignal): Promise<void> {
+/** Runs the check in its own process group, so that `signal` also stops what the shell started. */
+export async function runCheck(
+  command: string,
+  percent: number,
+  signal: AbortSignal,
+): Promise<void> {
   const env = { ...process.env, QUORATE_ROLLOUT_PERCENT: String(percent) }
+  const detached = process.platform !== 'win32'
   // Standard output is reserved for the JSON.
-  const child = spawn(command, { shell: true, stdio: ['ignore', 2, 2], env, signal })
-  const [code, killedBy] = await once(child, 'exit')
+  const child = spawn(command, { shell: true, stdio: ['ignore', 2, 2], env, detached })
+  const stop = (): void => {
+    try {
+      process.kill((detached ? -1 : 1) * Number(child.pid))
+    } catch {
+      // It has already exited.
+    }
+  }
+  // The terminal's signals do not reach another process group.
+  const [code, killedBy] = await withDeferredSignals((interrupt) => {
+    for (const each of [signal, interrupt]) each.addEventListener('abort', stop)
+    return once(child, 'exit').finally(() => signal.removeEventListener('abort', stop))
+  })
   if (code !== 0) throw new Error(`at ${percent}%, the check exited with ${code ?? killedBy}`)
 }
 
