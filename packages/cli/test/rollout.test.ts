@@ -204,6 +204,14 @@ test('nested keys do not end a rollout, and a second rollout cannot start', asyn
   expect(await stored()).toEqual({ ...NEW, 'shop/locks/a': 'x' })
 })
 
+test('an abort removes a candidate without a lease, which blocks every rollout', async () => {
+  const { q, start, stored } = await setUp()
+  await q.put(KEY, 'from export --leased')
+  await expect(start()).rejects.toThrow('already running')
+  await deleteCandidate(q, 'shop/', 'Abort')
+  expect(await stored()).toEqual(OLD)
+})
+
 test('a change that the cluster would reject does not start', async () => {
   const { q, start, messages } = await setUp()
   await q.put(`${SCHEMA_KEY_PREFIX}shop/`, '{"additionalProperties":{"maximum":1}}')

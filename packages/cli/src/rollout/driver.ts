@@ -74,13 +74,12 @@ export async function rollOut(
   return await new Driver(client, config, changes, plan, lease).run()
 }
 
-/** Deletes the candidate, if the lease that it has is `lease` or, without one, any. */
+/** Deletes the candidate. If `lease` is given, it deletes only a candidate with that lease. */
 export function deleteCandidate(client: Client, prefix: string, message: string, lease?: bigint) {
   const key = prefix + CANDIDATE_KEY
-  return client
-    .if(key, 'lease', lease === undefined ? '!=' : '==', lease ?? 0n)
-    .then(op.delete(key))
-    .commit({ message: shorten(message) })
+  const guarded =
+    lease === undefined ? client.if(key, 'version', '>', 0) : client.if(key, 'lease', '==', lease)
+  return guarded.then(op.delete(key)).commit({ message: shorten(message) })
 }
 
 function shorten(message: string): string {
