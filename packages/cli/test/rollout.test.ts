@@ -319,3 +319,9 @@ test.each([0, 10, 500, 20_000, 100_000])('the reports of %i requests per second 
   expect(Math.max(...loads)).toBeLessThanOrEqual(4 * SAMPLES_PER_SECOND)
   expect(loads.at(-1)).toBeGreaterThanOrEqual(Math.min(n, 2 * SAMPLES_PER_SECOND) / 4)
 })
+
+test('a gap in the reports does not make a large fleet report every request', () => {
+  const fleet = 100_000
+  const rate = adjustRate(fleet, 10, 0, MEASURE_MS)
+  expect((2 * SAMPLES_PER_SECOND * fleet) / rate).toBeLessThanOrEqual(400)
+})

@@ -16,5 +16,7 @@ export function adjustRate(rate: number, percent: number, reports: number, ms: n
   // Counting one more report keeps a small sample from causing a flood.
   const measured = (reports + 1) / (ms / 1000) / (share(percent) + share(100 - percent))
   const estimate = Math.max(SAMPLES_PER_SECOND, Math.round(measured))
-  return estimate > 1.5 * rate || estimate < rate / 4 ? estimate : rate
+  if (estimate >= rate / 4) return estimate > 1.5 * rate ? estimate : rate
+  // Only the first guess can be far too high. Later, few reports may mean that they were lost.
+  return percent === 0 ? estimate : Math.round(rate / 4)
 }
