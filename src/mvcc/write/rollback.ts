@@ -38,6 +38,7 @@ const NO_REVISION = revision(0)
 const ROWS_PER_KEY = 4
 /** The end of a candidate's key. It is CANDIDATE_KEY in the client. */
 const CANDIDATE = new TextEncoder().encode('.rollout/candidate')
+const SLASH = 0x2f
 
 type RollbackOp = PutRequest | DeleteRangeRequest
 
@@ -68,13 +69,14 @@ export function* planRollback(
       yield* store.pause(budget)
       budget.rows -= rowCost(newest.key) / VERSIONS_PER_ROW
       budget.bytes -= newest.key.length
-      if (newest.rev <= target) continue
+      const mayBeTrial = isCandidateKey(newest.key)
+      if (newest.rev <= target && !mayBeTrial) continue
       const now = readAt(store, newest.key, current, budget)
       // The key's row may show a later write, or this rollback's own before a restart.
-      if (now === null || now.rev <= target) continue
+      if (now === null || (now.rev <= target && !(mayBeTrial && isLeased(ifLive(now))))) continue
       if (++touched > MAX_ROLLBACK_KEYS) return rejected(Result.RollbackTooLarge)
       const earlier = ifLive(readAt(store, newest.key, target, budget))
-      const isTrial = isCandidate(ifLive(now) ?? earlier)
+      const isTrial = mayBeTrial && isLeased(ifLive(now) ?? earlier)
       const wanted = isTrial ? null : earlier
       const op = restore(ifLive(now), wanted)
       if (op === null) continue
@@ -112,9 +114,9 @@ function isLeased(version: Version | null): boolean {
   return version !== null && version.lease !== NO_LEASE
 }
 
-function isCandidate(version: Version | null): boolean {
-  const end = version?.key.subarray(-CANDIDATE.length) ?? EMPTY
-  return isLeased(version) && equalBytes(end, CANDIDATE)
+function isCandidateKey(key: Uint8Array): boolean {
+  const before = key.at(-CANDIDATE.length - 1) ?? SLASH
+  return before === SLASH && equalBytes(key.subarray(-CANDIDATE.length), CANDIDATE)
 }
 
 /** Returns the operation that turns `now` into `wanted`, or null if they are the same. */

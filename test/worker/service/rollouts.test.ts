@@ -84,3 +84,14 @@ test('a rollback deletes a candidate, never restores one, and leaves other lease
     true,
   ])
 })
+
+test('a rollback deletes a candidate that is older than its target, and no similar key', async () => {
+  const d = Deployment.single()
+  const { ID: lease } = await d.ok('/v3/lease/grant', { TTL: 60 })
+  const { header } = await d.ok('/v3/kv/put', { key, lease })
+  const similar = `shop/my${CANDIDATE_KEY}`
+  await d.ok('/v3/kv/put', { key: b64(similar), lease })
+  const { revision } = header as Json
+  await d.ok('/v3/rollback', { key: b64('shop/'), range_end: b64('shop0'), revision })
+  expect([`shop/${CANDIDATE_KEY}`, similar].map((k) => d.cluster.m1.has(k))).toEqual([false, true])
+})
