@@ -159,6 +159,14 @@ const ROWS: Readonly<Record<string, () => Promise<void>>> = {
     await asAnn(`config push shop/ ${file} --yes --settle`)
     expect(await asAnn('config get shop/')).toBe('banner = "1"\n')
   },
+  async 'config rollout, config abort'() {
+    await q.put('trial/limit', '1')
+    // Without traffic, no stage passes. rollout.test.ts runs rollouts that have some.
+    await stream('config rollout trial/ limit=2', 'Measuring the traffic')
+    expect(await q.count({ prefix: 'trial/' })).toBe(2)
+    await asAnn('config abort trial/ -m enough')
+    expect([await q.count({ prefix: 'trial/' }), await textOf('trial/limit')]).toEqual([1, '1'])
+  },
   async 'lock, elect'() {
     await Promise.all([stream('lock door', 'door/'), stream('elect chair ann', '\nann\n')])
     expect([await q.count({ prefix: 'door/' }), await q.count({ prefix: 'chair/' })]).toEqual([

@@ -1,0 +1,44 @@
+/**
+ * A Hono app that serves `/<name>/` with the configuration of that name. With `?once`, a new isolate
+ * serves the request, and no other.
+ */
+import { env } from 'cloudflare:workers'
+import { Hono } from 'hono'
+import { withConfig } from '../../../client/src/hono.ts'
+import { type Binding, connect } from '../../../client/src/index.ts'
+
+const { QUORATE, LOADER, CODE } = env as {
+  readonly QUORATE: Binding
+  readonly LOADER?: WorkerLoader
+  /** This Worker, as the JSON of a `WorkerLoaderWorkerCode`. */
+  readonly CODE: string
+}
+const validate = (value: unknown) => ({ value: value as { mode: string } })
+const schema = { '~standard': { validate } }
+const app = new Hono()
+let served = 0
+/** The `id` parameters of the requests that have reached their handler. */
+const started: unknown[] = []
+
+for (const name of ['breaking', 'harmless', 'killed', 'counted']) {
+  const config = connect(QUORATE).config(`shop/${name}/`, schema)
+  const middleware = withConfig(config, (c) => c.req.query('user'), { failAfter: 1500 })
+  app.get(`/${name}/`, middleware, async (c) => {
+    const { mode } = c.var.config
+    started.push(c.req.query('id'))
+    if (mode === 'throw') throw new Error('planted bug')
+    if (mode === 'hang') await new Promise(() => {})
+    if (mode === 'slow') await scheduler.wait(750)
+    return c.json({ mode, served: ++served })
+  })
+}
+app.get('/started', (c) => c.json(started))
+app.onError((_, c) => c.json({ mode: 'throw' }, 500))
+
+export default {
+  fetch(request: Request) {
+    if (!LOADER || !new URL(request.url).searchParams.has('once')) return app.fetch(request)
+    const isolate = LOADER.get(null, () => ({ ...JSON.parse(CODE), env: { QUORATE } }))
+    return isolate.getEntrypoint().fetch(request)
+  },
+}
