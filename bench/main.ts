@@ -12,6 +12,7 @@ import { keepalive } from './parts/keepalive.ts'
 import { list } from './parts/list.ts'
 import { neighbors } from './parts/neighbors.ts'
 import { reconnect } from './parts/reconnect.ts'
+import { rollout } from './parts/rollout/index.ts'
 import { routes } from './parts/routes.ts'
 import { rows } from './parts/rows.ts'
 import { scale } from './parts/scale.ts'
@@ -47,6 +48,7 @@ function selectBenchmarks({ parts }: Options): Benchmark[] {
     ...(parts.has('startup') ? [startup] : []),
     ...(parts.has('distance') ? [distance] : []),
     ...(parts.has('config') ? [config] : []),
+    ...(parts.has('rollout') ? [rollout] : []),
     ...(parts.has('scale') ? [scale] : []),
   ]
 }

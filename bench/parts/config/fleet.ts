@@ -3,6 +3,7 @@
  * members and the Cache API are models. The fleet starts with empty caches, all at once, reaches a
  * steady state, loses its quorum, and recovers.
  */
+import { createRequire } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import { buildSync } from 'esbuild'
 import type * as quorate from '../../../packages/client/src/index.ts'
@@ -56,7 +57,7 @@ export function unevenSizes(isolates: number, count: number, step: number): numb
 }
 
 /** The part of `Response` that the client uses. The real one is slow, and needs real time. */
-class Reply {
+export class Reply {
   readonly body: string
   readonly status: number
   readonly ok: boolean
@@ -77,14 +78,16 @@ class Reply {
   }
 }
 
-/** Returns a function that evaluates a new instance of the client with the given globals. */
-function clientLoader(): (globals: object) => typeof quorate {
-  const entry = fileURLToPath(new URL('../../../packages/client/src/index.ts', import.meta.url))
-  const options = { bundle: true, write: false, format: 'cjs', target: 'es2024' } as const
-  const code = buildSync({ entryPoints: [entry], ...options }).outputFiles[0]?.text
+/** Returns a function that evaluates a new instance of a module in packages/, with these globals. */
+export function moduleLoader<Exports>(path: string): (globals: object) => Exports {
+  const entry = fileURLToPath(new URL(`../../../packages/${path}`, import.meta.url))
+  const options = { bundle: true, write: false, platform: 'node', target: 'es2024' } as const
+  const source = { conditions: ['@quorate/source'], define: { 'import.meta.url': '__filename' } }
+  const code = buildSync({ entryPoints: [entry], ...source, ...options }).outputFiles[0]?.text
   return (globals) => {
-    const module = { exports: {} as typeof quorate }
-    new Function('module', ...Object.keys(globals), code ?? '')(module, ...Object.values(globals))
+    const module = { exports: {} as Exports }
+    const scope = { module, __filename: entry, require: createRequire(entry), ...globals }
+    new Function(...Object.keys(scope), code ?? '')(...Object.values(scope))
     return module.exports
   }
 }
@@ -93,7 +96,7 @@ class Fleet {
   readonly loop = new Loop()
   readonly #prng = new Prng(1n, 'fleet')
   readonly #options: FleetOptions
-  readonly #load = clientLoader()
+  readonly #load = moduleLoader<typeof quorate>('client/src/index.ts')
   hasQuorum = true
   counts = this.newCounts()
   /** When the members will have served the calls that they have accepted. */

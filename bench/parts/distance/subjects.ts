@@ -100,7 +100,7 @@ async function idOf(port: number): Promise<string> {
   return (await call<Status>(port, '/v3/maintenance/status', {})).header.member_id
 }
 
-async function moveLeaderToFirst(ports: readonly number[]): Promise<void> {
+export async function moveLeaderToFirst(ports: readonly number[]): Promise<void> {
   const deadline = Date.now() + TIMEOUT_MS
   const first = ports[0] ?? 0
   const own = await idOf(first)
