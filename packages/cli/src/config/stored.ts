@@ -1,7 +1,7 @@
 /** Reads and changes the stored fields of a configuration. */
 import { isDeepStrictEqual } from 'node:util'
 import type { Client, Entry } from '@quorate/client'
-import { isJson, MAX_TXN_OPS, readPages } from '@quorate/client/internal'
+import { isFieldName, isJson, MAX_TXN_OPS, readPages } from '@quorate/client/internal'
 import { type Input, Txn, type TxnRequest } from '@quorate/client/rpc'
 import { PrefixSchema } from '../../../../src/schema/index.ts'
 import { CommandError } from '../errors.ts'
@@ -37,10 +37,6 @@ export async function readConfig(client: Client, prefix: string): Promise<Stored
   }
   const { schema, ...published } = await readSchema(client, prefix)
   return { prefix, schema: schema ?? ANY_JSON, published, fields, revision }
-}
-
-function isFieldName(name: string): boolean {
-  return /^[^/\ufffd]+$/.test(name)
 }
 
 export function isDeclared({ fields, others }: PrefixSchema, name: string): boolean {

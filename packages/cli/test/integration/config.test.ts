@@ -29,11 +29,11 @@ async function setUp(fields: Record<string, string> = {}, schema: z.ZodType | nu
   await q.delete({ prefix: '' }, { all: true })
   for (const [name, value] of Object.entries(fields)) await q.put(`shop/${name}`, value)
   if (schema) await q.put(SCHEMA_KEY, JSON.stringify(z.toJSONSchema(schema, { io: 'input' })))
-  const hooks = { beforeWrite: async (): Promise<unknown> => undefined, hasSchemas: true }
+  const hooks = { beforeWrite: async (): Promise<unknown> => undefined, schemaError: '' }
   const url = await serve(async (request, response) => {
     const body = await text(request)
-    if (!hooks.hasSchemas && request.url?.endsWith('/schema'))
-      return void response.writeHead(404).end('Not Found')
+    if (hooks.schemaError && request.url?.endsWith('/schema'))
+      return void response.writeHead(404).end(hooks.schemaError)
     if (/request_(put|delete)/.test(body)) await hooks.beforeWrite()
     const result = await fetch(cluster.url + request.url, { method: 'POST', body })
     const reason = result.headers.get('quorate-reason')
@@ -107,11 +107,22 @@ test.each([
 
 test('on a server without schemas, set keeps the type of a stored value', async () => {
   const { run, hooks } = await setUp({ on: 'true', version: '"1"' }, null)
-  hooks.hasSchemas = false
+  hooks.schemaError = '{"code":5,"message":"Not Found"}'
   expect(await run('config', 'set', 'shop/', 'on=off')).toMatchObject(failure('type boolean'))
   expect(await run('config', 'set', 'shop/', 'list=[1,')).toMatchObject(failure('not JSON'))
   await run('config', 'set', 'shop/', 'on=false', 'version=2', 'name=Ann', 'n=2')
   expect(await stored()).toEqual({ on: 'false', version: '"2"', name: '"Ann"', n: '2' })
+})
+
+test("a proxy's error page does not count as a missing schema", async () => {
+  const { run, hooks } = await setUp()
+  hooks.schemaError = '<h1>Not Found</h1>'
+  expect(await run('config', 'get', 'shop/')).toMatchObject(failure('unexpected HTTP 404'))
+})
+
+test('a key that readers ignore is not a field', async () => {
+  const { run } = await setUp({ ['__proto__']: '1', sale: 'true' }, null)
+  expect((await run('config', 'get', 'shop/')).out).toBe('sale = true\n')
 })
 
 test('a pulled file has no drift, and is a fallback with the same values', async () => {

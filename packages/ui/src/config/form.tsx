@@ -1,4 +1,5 @@
 /** The form of one prefix. */
+import { isFieldName } from '@quorate/client/internal'
 import { Lock } from 'lucide'
 import { useLayoutEffect, useState } from 'preact/hooks'
 import { covers, spanOfScope } from '../changes/scope.ts'
@@ -14,7 +15,7 @@ import { type Edit, type Edits, type Field, fieldOf, isUnchanged } from './field
 import { initialOf } from './json-text.ts'
 import { Records } from './records.tsx'
 import { countChanges, obstacleOf, Review, type ReviewProps } from './review.tsx'
-import { type Configuration, isFieldName, textOf, useConfiguration } from './stored.ts'
+import { type Configuration, textOf, useConfiguration } from './stored.ts'
 
 export interface FormProps {
   readonly session: Session
@@ -91,7 +92,7 @@ function Fields({ session, prefix, query, config, edits, update }: FieldsProps) 
   )
   const add = (typed: string) => {
     const field = fieldOf(config, edits, rawOf(typed))
-    if (!isFieldName(typed)) throw new Error('Enter a name without a slash.')
+    if (!isFieldName(typed)) throw new Error('Enter a valid name, without a slash.')
     if (!mayEdit(field.name)) throw new Error('You do not have permission to add this entry.')
     if (field.kind === 'declared' || field.stored.text !== null || field.edit)
       throw new Error('An entry with this name already exists.')

@@ -1,5 +1,6 @@
 /** Reads and follows the schema of a prefix and the values of its fields. */
 import type { Entry } from '@quorate/client'
+import { isFieldName } from '@quorate/client/internal'
 import { GetSchema } from '@quorate/client/rpc'
 import { useEffect, useState } from 'preact/hooks'
 import { PrefixSchema, SCHEMA_KEY_PREFIX, type ValueIssue } from '../../../../src/schema/index.ts'
@@ -34,11 +35,10 @@ export interface Configuration {
 type Written = Pick<Entry, 'value' | 'lease'>
 
 export const textOf = (name: Raw): string => new TextDecoder().decode(toBytes(name))
-export const isFieldName = (name: string): boolean => name !== '' && !name.includes('/')
 
 /** Records a write, or with null a delete, unless a later one is known. */
 function record(config: Configuration, name: Raw, revision: bigint, entry: Written | null): void {
-  if (!isFieldName(name) || revision <= (config.values.get(name)?.revision ?? 0n)) return
+  if (!isFieldName(textOf(name)) || revision <= (config.values.get(name)?.revision ?? 0n)) return
   const stored = entry && {
     text: new TextDecoder().decode(entry.value),
     lease: entry.lease,
