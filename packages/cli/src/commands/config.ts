@@ -2,11 +2,11 @@
 import { createHash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import type { Client } from '@quorate/client'
-import { addName, isJson, minifyJson } from '@quorate/client/internal'
+import { addName, isJson } from '@quorate/client/internal'
 import type { Command } from 'commander'
 import { loadSchema } from '../config/load.ts'
 import { publish } from '../config/publish.ts'
-import { formatProblems, textToJson } from '../config/schemas.ts'
+import { formatProblems, normalizeJson, textToJson } from '../config/schemas.ts'
 import {
   changedSinceReview,
   changesOf,
@@ -149,7 +149,12 @@ async function get(prefix: string, field: string | undefined, _: Options, comman
     const note = isDeclared(schema, name)
       ? issue && `invalid: ${issue.message}`
       : 'not in the schema'
-    return { name, value: issue ? undefined : value, text: summarizeValue(compact(stored)), note }
+    return {
+      name,
+      value: issue ? undefined : value,
+      text: summarizeValue(normalizeJson(stored)),
+      note,
+    }
   })
   if (field !== undefined) {
     const { value, note = 'not set' } = rows.find(({ name }) => name === field) ?? {}
@@ -169,11 +174,6 @@ async function get(prefix: string, field: string | undefined, _: Options, comman
     json: () => Object.fromEntries(rows.map(({ name, value }) => [name, value])),
     rows: () => rows.map(({ name, text, note }) => ({ name, value: text, note: note ?? '' })),
   })
-}
-
-function compact(value: Uint8Array): Uint8Array {
-  const text = Buffer.from(value).toString()
-  return isJson(text) && !text.includes('\ufffd') ? Buffer.from(minifyJson(text)) : value
 }
 
 async function set(
@@ -221,7 +221,7 @@ async function pull(prefix: string, file: string | undefined, _: Options, comman
   const config = await readConfig(await connect(command), prefix)
   const items = [...config.fields].map(([name, { value }]) => ({
     key: Buffer.from(name),
-    value: compact(value),
+    value: normalizeJson(value),
   }))
   await writeItems(Readable.from(items), file === '-' ? undefined : file, undefined)
   const problems = storedProblems(config)

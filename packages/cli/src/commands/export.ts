@@ -1,7 +1,7 @@
 import type { Client } from '@quorate/client'
-import { type Item, minifyJson, readPages } from '@quorate/client/internal'
+import { type Item, readPages } from '@quorate/client/internal'
 import type { Command } from 'commander'
-import { schemaFinder } from '../config/schemas.ts'
+import { normalizeJson, schemaFinder } from '../config/schemas.ts'
 import { connect } from '../connect.ts'
 import { formatOption, writeItems } from '../files/index.ts'
 import { example, prose } from '../help.ts'
@@ -71,10 +71,8 @@ async function* readEntries(
       else {
         counts.keys++
         const field = await find(keyBytes)
-        // Whitespace means nothing in a field, and would keep it from being written as plain JSON.
         const isField = field !== null && field.schema.check(field.name, value) === null
-        const compact = isField ? Buffer.from(minifyJson(Buffer.from(value).toString())) : value
-        yield { key: keyBytes.subarray(length), value: compact }
+        yield { key: keyBytes.subarray(length), value: isField ? normalizeJson(value) : value }
       }
     }
     // Hide the progress line if the export is going to the terminal, where the two would be mixed.

@@ -1,4 +1,5 @@
 /** Reads the schemas that are published in a cluster, and checks values against them. */
+import { isUtf8 } from 'node:buffer'
 import { type Client, QuorateError } from '@quorate/client'
 import { isJson } from '@quorate/client/internal'
 import { GetSchema } from '@quorate/client/rpc'
@@ -72,6 +73,24 @@ export function rejectInvalid(problems: readonly string[]): void {
       formatProblems('invalid values. Nothing was written', problems),
       EXIT.badInput,
     )
+}
+
+/**
+ * Returns JSON in the spelling that a file holds without a tag, such as `1` for `1.0`. Returns the
+ * value unchanged if it is malformed, or has an integer that JavaScript would round.
+ */
+export function normalizeJson(value: Uint8Array): Uint8Array {
+  let isExact = isUtf8(value)
+  const inspect = (_: string, item: unknown) => {
+    isExact &&= typeof item !== 'number' || Math.abs(item) <= Number.MAX_SAFE_INTEGER
+    return item
+  }
+  try {
+    const json = JSON.stringify(JSON.parse(Buffer.from(value).toString()), inspect)
+    return isExact ? Buffer.from(json) : value
+  } catch {
+    return value
+  }
 }
 
 /** Converts untyped text to a field's JSON. A string field takes the text as it is. */

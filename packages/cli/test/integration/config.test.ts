@@ -126,11 +126,11 @@ test('a key that readers ignore is not a field', async () => {
 })
 
 test('a pulled file has no drift, and is a fallback with the same values', async () => {
-  const { run, file } = await setUp({ sale: ' true', banner: '"[1]"' })
+  const { run, file } = await setUp({ sale: ' true', banner: '"[\\u00e9]"', discount: '1.0' })
   const path = file('')
   await run('config', 'pull', 'shop/', path)
   const fallback = JSON.parse(readFileSync(path, 'utf8'))
-  expect(fallback).toEqual({ sale: true, banner: '[1]' })
+  expect(fallback).toEqual({ sale: true, banner: '[é]', discount: 1 })
   expect(await run('config', 'diff', 'shop/', path)).toMatchObject({ code: 0, out: '' })
   const down = connect({
     url: await serve((_, response) => response.writeHead(503).end()),
@@ -138,7 +138,18 @@ test('a pulled file has no drift, and is a fallback with the same values', async
     timeout: 100,
   })
   const config = down.config('shop/', SHOP, { fallback, onError() {} })
-  expect(await config.get()).toEqual({ ...fallback, discount: 10 })
+  expect(await config.get()).toEqual(fallback)
+})
+
+test('an export keeps the spelling of JSON only without a schema, and never rounds', async () => {
+  const fields = { a: '"caf\\u00e9"', b: '{"x":1.0,"1":2e1}', c: '9007199254740993' }
+  const plain = { a: 'café', b: { x: 1, 1: 20 }, c: { $text: fields.c } }
+  const { run, file } = await setUp(fields, null)
+  expect(JSON.parse((await run('config', 'pull', 'shop/')).out)).toEqual(plain)
+  await run('import', file((await run('export', 'shop/')).out), 'shop/')
+  expect(await stored()).toEqual(fields)
+  await q.put(SCHEMA_KEY, '{"additionalProperties":true}')
+  expect(JSON.parse((await run('export', 'shop/')).out)).toEqual(plain)
 })
 
 async function reviewed() {
