@@ -17,6 +17,7 @@ import {
   parseValue,
   readConfig,
   type StoredConfig,
+  skippedFields,
   storedProblems,
 } from '../config/stored.ts'
 import { connect } from '../connect.ts'
@@ -40,6 +41,7 @@ interface Options extends SettleOption {
   readonly dryRun?: boolean
 }
 
+const SKIPPED = 'not in effect: readers skip it together with an invalid value'
 const FILE = 'JSON or YAML file with one property per field, or - for stdin'
 
 export function register(program: Command): void {
@@ -133,8 +135,12 @@ async function publishFile(prefix: string, source: string, options: Options, com
 }
 
 async function get(prefix: string, field: string | undefined, _: Options, command: Command) {
-  const config = await readConfig(await connect(command), prefix)
+  const client = await connect(command)
+  const config = await readConfig(client, prefix)
   const { schema, fields } = config
+  const skipped = await skippedFields(client, config)
+  for (const name of skipped)
+    if ((field ?? name) === name) warn(`${printable(prefix + name)} is ${SKIPPED}.\n`)
   const rows = [...new Set([...schema.fields.keys(), ...fields.keys()])].map((name) => {
     const stored = fields.get(name)?.value
     const value = stored ? parseValue(stored) : defaultOf(schema, name)
@@ -198,9 +204,16 @@ async function set(
       hasSchema ? textToJson(config.schema, name, text) : guessJson(config, name, text),
     )
   }
-  const changes = changesOf(config, patch)
+  const changes = changesOf(config, patch, { rewrite: true })
   const revision = await commit(client, config, changes, options)
   await report(command, client, config, changes, revision)
+  // A delete cannot be written again, because a missing key has no revision.
+  if (reset.length === 0 || storedProblems(config).length === 0) return
+  const skipped = await skippedFields(client, await readConfig(client, prefix))
+  const name = reset.find((name) => skipped.includes(name))
+  if (name === undefined) return
+  const advice = 'Give it a value, or fix the invalid values that "quorate config get" shows.'
+  throw new CommandError(`the reset of ${prefix}${name} is ${SKIPPED}`, EXIT.error, advice)
 }
 
 /** Without a schema, the stored value is the only evidence of a field's type. */

@@ -65,8 +65,40 @@ export function storedProblems(config: StoredConfig): string[] {
   )
 }
 
-/** Returns the part of a patch that changes something. Throws if that part is invalid. */
-export function changesOf(config: StoredConfig, patch: Patch): Patch {
+/**
+ * Returns the valid fields for which readers serve another value than the stored one, because they
+ * skip an invalid write as a whole. It asks a reader, so that the two cannot disagree.
+ */
+export async function skippedFields(client: Client, config: StoredConfig): Promise<string[]> {
+  const { prefix, schema, fields } = config
+  if (storedProblems(config).length === 0) return []
+  const validate = (input: unknown) => {
+    const names = [...new Set([...fields.keys(), ...Object.keys(Object(input))])]
+    const values = names.map((name) => [name, Object(input)[name]] as const)
+    const issues = values.flatMap(([name, value]) => {
+      const json = value !== undefined && isDeclared(schema, name) && JSON.stringify(value)
+      const issue = json && schema.check(name, Buffer.from(json))
+      return issue ? { path: [name], message: issue.message } : []
+    })
+    return issues.length > 0 ? { issues } : { value: input }
+  }
+  const standard = { '~standard': { version: 1, vendor: 'quorate', validate } } as const
+  const reader = client.config(prefix, standard, { fallback: {}, onError() {} })
+  const { value, revision, error } = await reader.snapshot()
+  if (revision === 0n) throw error
+  const served = new Map(Object.entries(Object(value)))
+  return [...new Set([...fields.keys(), ...served.keys()])].filter((name) => {
+    const json = fields.get(name)?.value
+    const isValid = isDeclared(schema, name) && !(json && schema.check(name, json))
+    return isValid && !isDeepStrictEqual(served.get(name), parseValue(json))
+  })
+}
+
+/**
+ * Returns the part of a patch that changes something. Throws if the patch is invalid. With
+ * `rewrite`, it keeps values that are already stored, because readers may have skipped them.
+ */
+export function changesOf(config: StoredConfig, patch: Patch, { rewrite = false } = {}): Patch {
   const { prefix, schema, fields } = config
   const changes = new Map<string, Uint8Array | undefined>()
   const problems: string[] = []
@@ -74,7 +106,8 @@ export function changesOf(config: StoredConfig, patch: Patch): Patch {
     const stored = fields.get(name)
     const fail = (problem: string) => problems.push(`${prefix}${name}: ${problem}`)
     const isKnown = stored !== undefined || (isFieldName(name) && isDeclared(schema, name))
-    if (isKnown && isSame(stored?.value, value)) continue
+    const mustWrite = value && (rewrite || (isDeclared(schema, name) && schema.check(name, value)))
+    if (isKnown && !mustWrite && isSame(stored?.value, value)) continue
     changes.set(name, value)
     if (!isFieldName(name)) fail('the name of a field cannot be empty or contain "/"')
     else if (stored?.lease) fail('the key has a lease, so it belongs to another client')

@@ -38,6 +38,8 @@ export function formatEdit(
 ): string {
   const name = printable(key)
   if (after === undefined) return `${paint('red', `- ${name}`)}\n`
+  if (before !== undefined && Buffer.compare(before, after) === 0)
+    return `= ${name}  ${truncate(summarizeValue(after), name.length + 4)}\n`
   if (before !== undefined)
     return `${paint('cyan', `~ ${name}`)}\n${diffValues(before, after, paint)}`
   return `${paint('green', `+ ${name}`)}  ${truncate(summarizeValue(after), name.length + 4)}\n`

@@ -2,7 +2,7 @@
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { connect } from '@quorate/client'
+import { connect, op } from '@quorate/client'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { z } from 'zod'
 import { root, temporaryDir } from '../../../../test/harness/processes.ts'
@@ -112,6 +112,46 @@ test('on a server without schemas, set keeps the type of a stored value', async 
   expect(await run('config', 'set', 'shop/', 'list=[1,')).toMatchObject(failure('not JSON'))
   await run('config', 'set', 'shop/', 'on=false', 'version=2', 'name=Ann', 'n=2')
   expect(await stored()).toEqual({ on: 'false', version: '"2"', name: '"Ann"', n: '2' })
+})
+
+/** Turns the sale off and removes the banner, in a write that readers skip. */
+async function withSkippedWrite() {
+  const context = await setUp({ sale: 'true', banner: '"Sale"' }, null)
+  await q
+    .txn()
+    .then(op.put('shop/sale', 'false'), op.delete('shop/banner'), op.put('shop/discount', '25%'))
+    .commit()
+  const served = () =>
+    connect({ url: cluster.url, session: false })
+      .config('shop/', SHOP, { onError() {} })
+      .get()
+  return { ...context, served }
+}
+
+test('get reports the fields that readers skip, and set writes them again', async () => {
+  const { run, served } = await withSkippedWrite()
+  // The invalid value no longer has the revision of the skipped fields.
+  await q.put('shop/discount', '30%')
+  const skipped = async () => (await run('config', 'get', 'shop/')).err.match(/\w+(?= is not in)/g)
+  expect(await skipped()).toEqual(['sale', 'banner'])
+  expect(await run('config', 'set', 'shop/', 'sale=false')).toMatchObject({
+    code: 0,
+    out: '= shop/sale  false\n',
+  })
+  expect(await served()).toEqual({ sale: false, banner: 'Sale', discount: 10 })
+  expect(await skipped()).toEqual(['banner'])
+})
+
+test('a reset or a push fails if readers would not see it', async () => {
+  const { run, file, served } = await withSkippedWrite()
+  const reset = (name: string) => run('config', 'set', 'shop/', '--reset', name)
+  expect(await reset('banner')).toMatchObject(failure('shop/banner is not in effect'))
+  const push = (discount: unknown) =>
+    run('config', 'push', 'shop/', '-y', file({ sale: false, discount }))
+  expect(await push({ $text: '25%' })).toMatchObject(failure('shop/discount'))
+  expect((await reset('sale')).code).toBe(0)
+  expect((await push(25)).code).toBe(0)
+  expect(await served()).toEqual({ sale: false, discount: 25 })
 })
 
 test("a proxy's error page does not count as a missing schema", async () => {
