@@ -1,5 +1,5 @@
 /** One field or record of a form. */
-import { Braces, History, Trash2, Undo2 } from 'lucide'
+import { Braces, History, Save, Trash2, Undo2 } from 'lucide'
 import { useId, useRef, useState } from 'preact/hooks'
 import { describeSchema } from '../../../../src/schema/index.ts'
 import { type Raw, shortName } from '../keys/raw.ts'
@@ -20,6 +20,8 @@ export interface FieldRowProps {
   readonly mayEdit: boolean
   /** Whether the configuration is invalid without this key. Null if that is not known. */
   readonly isRequired: boolean | null
+  /** An invalid field that was written together with this one. Readers skip that whole write. */
+  readonly skippedWith: string | undefined
   /** Null discards the edit. */
   readonly onEdit: (edit: Edit | null) => void
 }
@@ -36,6 +38,12 @@ export function describeValue({ schema }: Field, text: string): string {
 }
 
 const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
+
+const mayRewrite = ({ edit, issue, text, fallback }: Field): boolean =>
+  !edit && !issue && (text ?? fallback) !== null
+
+const rewrite = ({ field: { stored, fallback }, onEdit }: FieldRowProps): void =>
+  onEdit({ base: stored, text: stored.text ?? fallback, isRewrite: true })
 
 export function FieldRow(props: FieldRowProps) {
   const { field, prefix, mayEdit, isRequired, onEdit } = props
@@ -75,6 +83,8 @@ export function FieldRow(props: FieldRowProps) {
         icon: Braces,
         onSelect: toggleJson,
       },
+    mayEdit &&
+      mayRewrite(field) && { title: 'Save again', icon: Save, onSelect: () => rewrite(props) },
     mayRemove && { ...remove, onSelect: () => set(null) },
   ].filter((item) => item !== false)
   return (
@@ -129,7 +139,8 @@ interface NotesProps extends FieldRowProps {
 }
 
 /** The error or the limits, the default, and the ways back. */
-function Notes({ field, mayEdit, id, set }: NotesProps) {
+function Notes(props: NotesProps) {
+  const { field, mayEdit, skippedWith, id, set } = props
   const { kind, schema, text, fallback, issue } = field
   const control = kindOf(schema)
   // The control already shows the type.
@@ -153,6 +164,12 @@ function Notes({ field, mayEdit, id, set }: NotesProps) {
       <p class="field-error" aria-live="polite">
         {issue && capitalize([location?.join(', '), message].filter(Boolean).join(': '))}
       </p>
+      {skippedWith && mayRewrite(field) && (
+        <p class="field-error">
+          Not in effect, because it was saved together with the invalid {skippedWith}.{' '}
+          {action('Save again', () => rewrite(props))}
+        </p>
+      )}
       {!issue && kind === 'declared' && control !== 'json' && limits && (
         <span>{capitalize(limits)}</span>
       )}

@@ -10,6 +10,8 @@ export interface Edit {
   readonly base: Stored
   /** The new value, which may be invalid. Null deletes the key. */
   readonly text: string | null
+  /** Saves the value even if it is already stored, because readers may have skipped it. */
+  readonly isRewrite?: boolean
 }
 
 export type Edits = ReadonlyMap<Raw, Edit>
@@ -57,7 +59,9 @@ export function fieldOf({ schema, values }: Configuration, edits: Edits, name: R
 export const compact = (text: string): string => (isJson(text) ? minifyJson(text) : text)
 
 /** Reports whether saving `text` would leave the field's value as it is. */
-export function isUnchanged({ stored, fallback }: Field, text: string | null): boolean {
+export function isUnchanged(field: Field, text: string | null): boolean {
+  const { stored, fallback, edit, hasConflict } = field
+  if (edit?.isRewrite && !hasConflict) return false
   const current = stored.text ?? fallback
   return text === null
     ? stored.text === null

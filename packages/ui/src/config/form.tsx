@@ -80,6 +80,10 @@ function Fields({ session, prefix, query, config, edits, update }: FieldsProps) 
   const isRequired = (name: Raw) =>
     schema.required.includes(textOf(name)) ||
     (schema.fields.has(textOf(name)) && !covers(session.readable, { prefix }) ? null : false)
+  const invalidByRevision = new Map<bigint | undefined, string>()
+  for (const [name, { issue, revision }] of config.values)
+    if (issue && (schema.others !== null || schema.fields.has(textOf(name))))
+      invalidByRevision.set(revision, textOf(name))
   const rowOf = (name: Raw) => (
     <FieldRow
       key={name}
@@ -87,6 +91,7 @@ function Fields({ session, prefix, query, config, edits, update }: FieldsProps) 
       prefix={prefix}
       mayEdit={mayEdit(name)}
       isRequired={isRequired(name)}
+      skippedWith={invalidByRevision.get(config.values.get(name)?.revision)}
       onEdit={(edit) => update(name, edit)}
     />
   )

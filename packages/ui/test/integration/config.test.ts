@@ -129,6 +129,25 @@ test('shows a user only the permitted fields, and never overwrites another chang
   await field(auditor, 'A new field').getByRole('switch', { checked: true }).waitFor()
 })
 
+test('marks a value that readers skip, and saves it again', async () => {
+  await q.txn().then(op.put('skip/sale', 'false'), op.put('skip/discount', '25%')).commit()
+  await publish('skip/', { properties })
+  const page = await openPage(`${url}/ui#/config/skip/`, { user: 'app' })
+  const note = page.getByText(
+    'Not in effect, because it was saved together with the invalid discount',
+  )
+  await note.waitFor()
+  await checkLooks(page, 'skipped value')
+  await field(page, 'Sale').getByRole('button', { name: 'Save again' }).click()
+  // The form cannot know whether the skipped write has deleted this field.
+  await button(page, 'Actions for checkout').click()
+  await page.getByRole('menuitem', { name: 'Save again' }).click()
+  await save(page)
+  expect(await q.get('skip/sale')).toMatchObject({ version: 2 })
+  expect(await q.get('skip/checkout').text()).toBe('"classic"')
+  expect(await note.count()).toBe(0)
+})
+
 test('searches, adds, edits and removes records', async () => {
   await publish('tenants/', { additionalProperties: tenant })
   // The first read ends within a subfolder.
