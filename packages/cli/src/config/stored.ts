@@ -73,11 +73,10 @@ export async function skippedFields(client: Client, config: StoredConfig): Promi
   const { prefix, schema, fields } = config
   if (storedProblems(config).length === 0) return []
   const validate = (input: unknown) => {
-    const names = [...new Set([...fields.keys(), ...Object.keys(Object(input))])]
-    const values = names.map((name) => [name, Object(input)[name]] as const)
-    const issues = values.flatMap(([name, value]) => {
-      const json = value !== undefined && isDeclared(schema, name) && JSON.stringify(value)
-      const issue = json && schema.check(name, Buffer.from(json))
+    const issues = Object.entries(Object(input)).flatMap(([name, value]) => {
+      // The reader passes a symbol to find out whether a field is declared.
+      const json = Buffer.from(JSON.stringify(value) ?? '')
+      const issue = isDeclared(schema, name) && schema.check(name, json)
       return issue ? { path: [name], message: issue.message } : []
     })
     return issues.length > 0 ? { issues } : { value: input }
