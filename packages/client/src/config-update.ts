@@ -31,16 +31,20 @@ const UNAVAILABLE =
 /**
  * Calls `update` with the stored input and its defaults, and returns the fields that it changed.
  * `output` is the schema's output for `stored`. `update` must return only JSON values and `RESET`.
+ * The keys of the fields in `skipped` hold other values, so those fields are treated like defaults.
  */
 export async function runUpdate(
   schema: ConfigSchema<unknown, unknown>,
   stored: StoredFields,
+  skipped: readonly string[],
   output: unknown,
   update: (current: object) => object,
 ): Promise<Fields> {
   const { input } = parse(stored)
   const current = structuredClone(input)
-  const read = protect(current, await addDefaults(schema, current, output))
+  const gaps = await addDefaults(schema, current, output)
+  for (const key of skipped) gaps.push({ holder: current, key, path: [key], output: input[key] })
+  const read = protect(current, gaps)
   const returned = update(current) as Fields
   const patch = withoutDefaults(returned, current, read) as Fields
   // A default can depend on a property that has changed, such as the tag of a union. It must then
@@ -54,7 +58,7 @@ export async function runUpdate(
   for (const [name, value] of Object.entries(returned)) {
     if (full && !isEqual(full[name], brief?.[name])) patch[name] = value
     const isStored = stored.has(name) && JSON.stringify(patch[name]) === JSON.stringify(input[name])
-    if (isStored && value !== RESET) delete patch[name]
+    if (isStored && value !== RESET && !skipped.includes(name)) delete patch[name]
   }
   return patch
 }

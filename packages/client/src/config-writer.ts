@@ -57,6 +57,8 @@ const ALL = { prefix: '' }
 /** A transaction has at most 128 conditions, and one of them is on the whole prefix. */
 const MAX_GUARDED_FIELDS = 127
 
+const DELETED =
+  'an invalid write has deleted it, so readers would not see a reset. Set a value, or fix that write'
 const ROUNDED = 'has an integer that JavaScript would round. Store it as a string'
 
 /** Implements `config.set`. `update` is a patch, or a function that returns one. */
@@ -126,8 +128,9 @@ async function commitUpdate<Output>(
   const { signal, timeout = caller.timeout } = options
   const summary = `cannot update the configuration under "${prefix}"`
   const fixed = typeof update === 'function' ? undefined : encode(update, summary)
-  const compute = async ({ fields: stored, value: current }: Valid<Output>): Promise<Changes> => {
-    const changed = await runUpdate(schema, stored, current, (value) => {
+  const compute = async ({ fields: stored, value: current }: Valid<Output>, raw: StoredFields) => {
+    const skipped = [...stored].flatMap(([name, json]) => (isStored(raw, name, json) ? [] : name))
+    const changed = await runUpdate(schema, stored, skipped, current, (value) => {
       const patch = (update as (value: unknown) => object)(value)
       PLAIN(patch, 'set: the result of the function')
       checkPatch(patch, summary)
@@ -147,10 +150,18 @@ async function commitUpdate<Output>(
     const base = await effective(target, entries, options)
     if (!fixed && base.issues)
       throw new ConfigError('FAILED_PRECONDITION', `${summary}, which is invalid`, base.issues)
-    const changes = fixed ?? (await compute(base as Valid<Output>))
+    const changes = fixed ?? (await compute(base as Valid<Output>, stored))
     let result = await validateChanges(schema, stored, changes)
     // Readers skip the invalid writes, so those must not block a change to another field.
-    if (result.issues) result = await validateChanges(schema, base.fields, changes)
+    if (result.issues) {
+      result = await validateChanges(schema, base.fields, changes)
+      const issues = [...changes].flatMap(([name, value]) =>
+        !value && base.fields.has(name) && !stored.has(name)
+          ? { path: [name], message: DELETED }
+          : [],
+      )
+      if (issues.length > 0) throw new ConfigError('FAILED_PRECONDITION', summary, issues)
+    }
     if (result.issues) throw new ConfigError('INVALID_ARGUMENT', summary, result.issues)
     const operations = Array.from(changes, ([name, value]) =>
       value === null ? op.delete(name) : op.put(name, value),
@@ -215,6 +226,11 @@ async function validateChanges<Output>(
   // Any stored field can be reset, including one that the schema no longer has.
   const written = [...changes.keys()].filter((name) => next.has(name) || !stored.has(name))
   return validate(schema, next, written)
+}
+
+function isStored(fields: StoredFields, name: string, json: Uint8Array): boolean {
+  const stored = fields.get(name)
+  return stored !== undefined && toText(stored) === toText(json)
 }
 
 /** Reports whether `value` has the rounded form of an integer in the JSON that it replaces. */

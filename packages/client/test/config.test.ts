@@ -582,6 +582,25 @@ describe('set', () => {
     expect(await stored()).toEqual({ 'app/checkout': 'false', 'app/rateLimit': '10' })
   })
 
+  test('writes what a function chooses over a skipped write, but not what it passes on', async () => {
+    const { config, other } = setUp(ZOD, { onError() {} })
+    await config.set({ checkout: true, rateLimit: 5 })
+    await other.txn().then(op.put('app/checkout', 'false'), op.put('app/rateLimit', '25%')).commit()
+    await config.set((current) => ({ ...current, hosts: ['a'] }))
+    expect(await other.get('app/rateLimit').text()).toBe('25%')
+    const { value } = await config.set(() => ({ checkout: true, rateLimit: 6 }))
+    expect(value).toEqual({ checkout: true, rateLimit: 6, hosts: ['a'] })
+  })
+
+  test('rejects a reset that readers would not see, unless it also fixes the invalid value', async () => {
+    const { config, other } = setUp(ZOD, { onError() {} })
+    await config.set({ checkout: false })
+    await other.txn().then(op.delete('app/checkout'), op.put('app/rateLimit', '25%')).commit()
+    const reset = config.set({ checkout: RESET })
+    expect(await rejectedPaths(reset, 'FAILED_PRECONDITION')).toEqual([['checkout']])
+    expect((await config.set({ checkout: RESET, rateLimit: RESET })).value).toEqual(DEFAULTS)
+  })
+
   test('changes other fields even if the earlier values are compacted, but not by a function', async () => {
     const { config, other } = setUp(ZOD)
     await other.compact((await other.put('app/rateLimit', '0')).revision)
