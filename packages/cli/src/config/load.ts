@@ -66,16 +66,21 @@ export async function loadSchema(source: string): Promise<LoadedSchema> {
 
 /** Exports a schema. What JSON Schema cannot express is left out, so that only readers check it. */
 function toJsonSchema(converter: NonNullable<Standard['jsonSchema']>, vendor: string): Uint8Array {
-  // Zod drops the flags of a regular expression, so its pattern would reject valid values.
+  // Zod and Valibot drop the flags of a regular expression, so it would reject valid values.
   const flagged = new Set<unknown>()
+  const inspect = (pattern?: RegExp): void => {
+    if (/[imsv]/.test(pattern?.flags ?? '')) flagged.add(pattern?.source)
+  }
+  type ValibotNode = { valibotAction: { requirement?: RegExp } }
+  const overrideAction = ({ valibotAction }: ValibotNode) => inspect(valibotAction.requirement)
   type ZodNode = { _zod: { def: { checks?: ZodNode[]; pattern?: RegExp } } }
   const override = ({ zodSchema }: { zodSchema: ZodNode }) => {
     for (const { _zod } of [zodSchema, ...(zodSchema._zod.def.checks ?? [])])
-      if (/[imsv]/.test(_zod.def.pattern?.flags ?? '')) flagged.add(_zod.def.pattern?.source)
+      inspect(_zod.def.pattern)
   }
   const libraryOptions = {
     zod: { unrepresentable: 'any', override },
-    valibot: { errorMode: 'ignore' },
+    valibot: { errorMode: 'ignore', overrideAction },
     arktype: { fallback: ({ base }: { base: object }) => base },
   }[vendor]
   const schema = converter.input({ target: 'draft-2020-12', libraryOptions })

@@ -142,6 +142,13 @@ test('get reports the fields that readers skip, and set writes them again', asyn
   expect(await skipped()).toEqual(['banner'])
 })
 
+test('a key that the schema does not declare makes readers skip nothing', async () => {
+  const { run } = await setUp({ discount: '25%' }, null)
+  await q.txn().then(op.put('shop/sale', 'true'), op.put('shop/retired', 'raw')).commit()
+  await q.put(SCHEMA_KEY, JSON.stringify(z.toJSONSchema(SHOP, { io: 'input' })))
+  expect(await run('config', 'get', 'shop/')).toMatchObject({ code: 0, err: '' })
+})
+
 test('a reset or a push fails if readers would not see it', async () => {
   const { run, file, served } = await withSkippedWrite()
   const reset = (name: string) => run('config', 'set', 'shop/', '--reset', name)
@@ -290,6 +297,19 @@ test("publish accepts what the app accepts, even if Zod's export is stricter", a
   expect((await run('config', 'set', 'shop/', 'hex=AB', 'at=2026-01-01')).code).toBe(0)
   const doctor = await quorate(['doctor', '--endpoints', cluster.url, '--command-timeout', '60s'])
   expect(doctor.out + doctor.err).toContain('Invalid value in shop/n')
+})
+
+test('publish leaves out a Valibot pattern that has a flag', async () => {
+  const { run, file } = await setUp({}, null)
+  // It calls the hook and drops the flag, as @valibot/to-json-schema 1.8 does.
+  const code = `import * as v from 'valibot'
+    const input = ({ libraryOptions }) => {
+      libraryOptions.overrideAction?.({ valibotAction: v.regex(/^[a-f]+$/i) })
+      return { properties: { hex: { type: 'string', pattern: '^[a-f]+$' } } }
+    }
+    export default { '~standard': { vendor: 'valibot', jsonSchema: { input } } }`
+  const { out } = await run('config', 'publish', 'shop/', file(code, 'valibot.ts'))
+  expect(out).toBe('+ shop/hex  a string\n')
 })
 
 test.each([
