@@ -15,6 +15,7 @@ import { reconnect } from './parts/reconnect.ts'
 import { routes } from './parts/routes.ts'
 import { rows } from './parts/rows.ts'
 import { scale } from './parts/scale.ts'
+import { schemas } from './parts/schemas.ts'
 import { session } from './parts/session.ts'
 import { size } from './parts/size.ts'
 import { soak } from './parts/soak.ts'
@@ -47,6 +48,7 @@ function selectBenchmarks({ parts }: Options): Benchmark[] {
     ...(parts.has('startup') ? [startup] : []),
     ...(parts.has('distance') ? [distance] : []),
     ...(parts.has('config') ? [config] : []),
+    ...(parts.has('schemas') ? [schemas] : []),
     ...(parts.has('scale') ? [scale] : []),
   ]
 }

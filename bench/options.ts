@@ -23,6 +23,7 @@ export const PARTS = [
   'startup',
   'distance',
   'config',
+  'schemas',
   'scale',
 ] as const
 /** The benchmarks that run if none are named. */
@@ -72,6 +73,7 @@ Benchmarks (default: all except scale):
   startup    CPU time to load the deployed bundle and to serve the first request
   distance   latency from each region of a multi-region cluster, alone and under load
   config     cached reads, settled writes and read replicas, also in outages and in a large fleet
+  schemas    CPU time per put under a schema and under another prefix, compared with no schemas
   scale      time, memory and rows for one member with a very large number of keys
   soak       64 connections that abort requests, checked for lost or duplicate writes
 
