@@ -16,6 +16,7 @@ import { rollout } from './parts/rollout/index.ts'
 import { routes } from './parts/routes.ts'
 import { rows } from './parts/rows.ts'
 import { scale } from './parts/scale.ts'
+import { schemas } from './parts/schemas.ts'
 import { session } from './parts/session.ts'
 import { size } from './parts/size.ts'
 import { soak } from './parts/soak.ts'
@@ -49,6 +50,7 @@ function selectBenchmarks({ parts }: Options): Benchmark[] {
     ...(parts.has('distance') ? [distance] : []),
     ...(parts.has('config') ? [config] : []),
     ...(parts.has('rollout') ? [rollout] : []),
+    ...(parts.has('schemas') ? [schemas] : []),
     ...(parts.has('scale') ? [scale] : []),
   ]
 }

@@ -24,6 +24,7 @@ export const PARTS = [
   'distance',
   'config',
   'rollout',
+  'schemas',
   'scale',
 ] as const
 /** The benchmarks that run if none are named. */
@@ -74,6 +75,7 @@ Benchmarks (default: all except scale):
   distance   latency from each region of a multi-region cluster, alone and under load
   config     cached reads, settled writes and read replicas, also in outages and in a large fleet
   rollout    requests harmed by a bad change in a guarded rollout, and the load of its reports
+  schemas    CPU time per put under a schema and under another prefix, compared with no schemas
   scale      time, memory and rows for one member with a very large number of keys
   soak       64 connections that abort requests, checked for lost or duplicate writes
 

@@ -2,11 +2,11 @@
 import { createHash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import type { Client } from '@quorate/client'
-import { addName, isJson, minifyJson } from '@quorate/client/internal'
+import { addName, isJson } from '@quorate/client/internal'
 import { type Command, Option } from 'commander'
 import { loadSchema } from '../config/load.ts'
 import { publish } from '../config/publish.ts'
-import { formatProblems, textToJson } from '../config/schemas.ts'
+import { formatProblems, normalizeJson, textToJson } from '../config/schemas.ts'
 import {
   changesOf,
   commit,
@@ -17,6 +17,7 @@ import {
   ReviewConflict,
   readConfig,
   type StoredConfig,
+  skippedFields,
   storedProblems,
 } from '../config/stored.ts'
 import { connect } from '../connect.ts'
@@ -46,6 +47,7 @@ interface Options extends SettleOption {
   readonly dryRun?: boolean
 }
 
+const SKIPPED = 'not in effect: readers skip it together with an invalid value'
 const FILE = 'JSON or YAML file with one property per field, or - for stdin'
 
 export function register(program: Command): void {
@@ -166,9 +168,13 @@ async function publishFile(prefix: string, source: string, options: Options, com
 }
 
 async function get(prefix: string, field: string | undefined, _: Options, command: Command) {
-  const config = await readConfig(await connect(command), prefix)
+  const client = await connect(command)
+  const config = await readConfig(client, prefix)
   warnIfUnused(config)
   const { schema, fields } = config
+  const skipped = await skippedFields(client, config)
+  for (const name of skipped)
+    if ((field ?? name) === name) warn(`${printable(prefix + name)} is ${SKIPPED}.\n`)
   const rows = [...new Set([...schema.fields.keys(), ...fields.keys()])].map((name) => {
     const stored = fields.get(name)?.value
     const value = stored ? parseValue(stored) : defaultOf(schema, name)
@@ -183,7 +189,12 @@ async function get(prefix: string, field: string | undefined, _: Options, comman
     const note = isDeclared(schema, name)
       ? issue && `invalid: ${issue.message}`
       : 'not in the schema'
-    return { name, value: issue ? undefined : value, text: summarizeValue(compact(stored)), note }
+    return {
+      name,
+      value: issue ? undefined : value,
+      text: summarizeValue(normalizeJson(stored)),
+      note,
+    }
   })
   if (field !== undefined) {
     const { value, note = 'not set' } = rows.find(({ name }) => name === field) ?? {}
@@ -205,11 +216,6 @@ async function get(prefix: string, field: string | undefined, _: Options, comman
   })
 }
 
-function compact(value: Uint8Array): Uint8Array {
-  const text = Buffer.from(value).toString()
-  return isJson(text) && !text.includes('\ufffd') ? Buffer.from(minifyJson(text)) : value
-}
-
 async function set(
   prefix: string,
   assignments: readonly string[],
@@ -217,9 +223,17 @@ async function set(
   command: Command,
 ) {
   const { client, config, patch } = await readPatch(prefix, assignments, options, command)
-  const changes = changesOf(config, patch)
+  const changes = changesOf(config, patch, { rewrite: true })
   const revision = await commit(client, config, changes, options)
   await report(command, client, config, changes, revision)
+  // A delete cannot be written again, because a missing key has no revision.
+  const { reset = [] } = options
+  if (reset.length === 0 || storedProblems(config).length === 0) return
+  const skipped = await skippedFields(client, await readConfig(client, prefix))
+  const name = reset.find((name) => skipped.includes(name))
+  if (name === undefined) return
+  const advice = 'Give it a value, or fix the invalid values that "quorate config get" shows.'
+  throw new CommandError(`the reset of ${prefix}${name} is ${SKIPPED}`, EXIT.error, advice)
 }
 
 async function rollout(
@@ -284,7 +298,7 @@ async function pull(prefix: string, file: string | undefined, _: Options, comman
   const config = await readConfig(await connect(command), prefix)
   const items = [...config.fields].map(([name, { value }]) => ({
     key: Buffer.from(name),
-    value: compact(value),
+    value: normalizeJson(value),
   }))
   await writeItems(Readable.from(items), file === '-' ? undefined : file, undefined)
   const problems = storedProblems(config)

@@ -2,7 +2,7 @@
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { connect } from '@quorate/client'
+import { connect, op } from '@quorate/client'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { z } from 'zod'
 import { root, temporaryDir } from '../../../../test/harness/processes.ts'
@@ -29,11 +29,11 @@ async function setUp(fields: Record<string, string> = {}, schema: z.ZodType | nu
   await q.delete({ prefix: '' }, { all: true })
   for (const [name, value] of Object.entries(fields)) await q.put(`shop/${name}`, value)
   if (schema) await q.put(SCHEMA_KEY, JSON.stringify(z.toJSONSchema(schema, { io: 'input' })))
-  const hooks = { beforeWrite: async (): Promise<unknown> => undefined, hasSchemas: true }
+  const hooks = { beforeWrite: async (): Promise<unknown> => undefined, schemaError: '' }
   const url = await serve(async (request, response) => {
     const body = await text(request)
-    if (!hooks.hasSchemas && request.url?.endsWith('/schema'))
-      return void response.writeHead(404).end('Not Found')
+    if (hooks.schemaError && request.url?.endsWith('/schema'))
+      return void response.writeHead(404).end(hooks.schemaError)
     if (/request_(put|delete)/.test(body)) await hooks.beforeWrite()
     const result = await fetch(cluster.url + request.url, { method: 'POST', body })
     const reason = result.headers.get('quorate-reason')
@@ -107,19 +107,77 @@ test.each([
 
 test('on a server without schemas, set keeps the type of a stored value', async () => {
   const { run, hooks } = await setUp({ on: 'true', version: '"1"' }, null)
-  hooks.hasSchemas = false
+  hooks.schemaError = '{"code":5,"message":"Not Found"}'
   expect(await run('config', 'set', 'shop/', 'on=off')).toMatchObject(failure('type boolean'))
   expect(await run('config', 'set', 'shop/', 'list=[1,')).toMatchObject(failure('not JSON'))
   await run('config', 'set', 'shop/', 'on=false', 'version=2', 'name=Ann', 'n=2')
   expect(await stored()).toEqual({ on: 'false', version: '"2"', name: '"Ann"', n: '2' })
 })
 
+/** Turns the sale off and removes the banner, in a write that readers skip. */
+async function withSkippedWrite() {
+  const context = await setUp({ sale: 'true', banner: '"Sale"' }, null)
+  await q
+    .txn()
+    .then(op.put('shop/sale', 'false'), op.delete('shop/banner'), op.put('shop/discount', '25%'))
+    .commit()
+  const served = () =>
+    connect({ url: cluster.url, session: false })
+      .config('shop/', SHOP, { onError() {} })
+      .get()
+  return { ...context, served }
+}
+
+test('get reports the fields that readers skip, and set writes them again', async () => {
+  const { run, served } = await withSkippedWrite()
+  // The invalid value no longer has the revision of the skipped fields.
+  await q.put('shop/discount', '30%')
+  const skipped = async () => (await run('config', 'get', 'shop/')).err.match(/\w+(?= is not in)/g)
+  expect(await skipped()).toEqual(['sale', 'banner'])
+  expect(await run('config', 'set', 'shop/', 'sale=false')).toMatchObject({
+    code: 0,
+    out: '= shop/sale  false\n',
+  })
+  expect(await served()).toEqual({ sale: false, banner: 'Sale', discount: 10 })
+  expect(await skipped()).toEqual(['banner'])
+})
+
+test('a key that the schema does not declare makes readers skip nothing', async () => {
+  const { run } = await setUp({ discount: '25%' }, null)
+  await q.txn().then(op.put('shop/sale', 'true'), op.put('shop/retired', 'raw')).commit()
+  await q.put(SCHEMA_KEY, JSON.stringify(z.toJSONSchema(SHOP, { io: 'input' })))
+  expect(await run('config', 'get', 'shop/')).toMatchObject({ code: 0, err: '' })
+})
+
+test('a reset or a push fails if readers would not see it', async () => {
+  const { run, file, served } = await withSkippedWrite()
+  const reset = (name: string) => run('config', 'set', 'shop/', '--reset', name)
+  expect(await reset('banner')).toMatchObject(failure('shop/banner is not in effect'))
+  const push = (discount: unknown) =>
+    run('config', 'push', 'shop/', '-y', file({ sale: false, discount }))
+  expect(await push({ $text: '25%' })).toMatchObject(failure('shop/discount'))
+  expect((await reset('sale')).code).toBe(0)
+  expect((await push(25)).code).toBe(0)
+  expect(await served()).toEqual({ sale: false, discount: 25 })
+})
+
+test("a proxy's error page does not count as a missing schema", async () => {
+  const { run, hooks } = await setUp()
+  hooks.schemaError = '<h1>Not Found</h1>'
+  expect(await run('config', 'get', 'shop/')).toMatchObject(failure('unexpected HTTP 404'))
+})
+
+test('a key that readers ignore is not a field', async () => {
+  const { run } = await setUp({ ['__proto__']: '1', sale: 'true' }, null)
+  expect((await run('config', 'get', 'shop/')).out).toBe('sale = true\n')
+})
+
 test('a pulled file has no drift, and is a fallback with the same values', async () => {
-  const { run, file } = await setUp({ sale: ' true', banner: '"[1]"' })
+  const { run, file } = await setUp({ sale: ' true', banner: '"[\\u00e9]"', discount: '1.0' })
   const path = file('')
   await run('config', 'pull', 'shop/', path)
   const fallback = JSON.parse(readFileSync(path, 'utf8'))
-  expect(fallback).toEqual({ sale: true, banner: '[1]' })
+  expect(fallback).toEqual({ sale: true, banner: '[é]', discount: 1 })
   expect(await run('config', 'diff', 'shop/', path)).toMatchObject({ code: 0, out: '' })
   const down = connect({
     url: await serve((_, response) => response.writeHead(503).end()),
@@ -127,7 +185,18 @@ test('a pulled file has no drift, and is a fallback with the same values', async
     timeout: 100,
   })
   const config = down.config('shop/', SHOP, { fallback, onError() {} })
-  expect(await config.get()).toEqual({ ...fallback, discount: 10 })
+  expect(await config.get()).toEqual(fallback)
+})
+
+test('an export keeps the spelling of JSON only without a schema, and never rounds', async () => {
+  const fields = { a: '"caf\\u00e9"', b: '{"x":1.0,"1":2e1}', c: '9007199254740993' }
+  const plain = { a: 'café', b: { x: 1, 1: 20 }, c: { $text: fields.c } }
+  const { run, file } = await setUp(fields, null)
+  expect(JSON.parse((await run('config', 'pull', 'shop/')).out)).toEqual(plain)
+  await run('import', file((await run('export', 'shop/')).out), 'shop/')
+  expect(await stored()).toEqual(fields)
+  await q.put(SCHEMA_KEY, '{"additionalProperties":true}')
+  expect(JSON.parse((await run('export', 'shop/')).out)).toEqual(plain)
 })
 
 test('get and set warn about a prefix without a schema or fields', async () => {
@@ -237,6 +306,19 @@ test("publish accepts what the app accepts, even if Zod's export is stricter", a
   expect((await run('config', 'set', 'shop/', 'hex=AB', 'at=2026-01-01')).code).toBe(0)
   const doctor = await quorate(['doctor', '--endpoints', cluster.url, '--command-timeout', '60s'])
   expect(doctor.out + doctor.err).toContain('Invalid value in shop/n')
+})
+
+test('publish leaves out a Valibot pattern that has a flag', async () => {
+  const { run, file } = await setUp({}, null)
+  // It calls the hook and drops the flag, as @valibot/to-json-schema 1.8 does.
+  const code = `import * as v from 'valibot'
+    const input = ({ libraryOptions }) => {
+      libraryOptions.overrideAction?.({ valibotAction: v.regex(/^[a-f]+$/i) })
+      return { properties: { hex: { type: 'string', pattern: '^[a-f]+$' } } }
+    }
+    export default { '~standard': { vendor: 'valibot', jsonSchema: { input } } }`
+  const { out } = await run('config', 'publish', 'shop/', file(code, 'valibot.ts'))
+  expect(out).toBe('+ shop/hex  a string\n')
 })
 
 test.each([
