@@ -4,6 +4,7 @@
  */
 import { join, resolve } from 'node:path'
 import { type Client, connect } from '@quorate/client'
+import { CANDIDATE_KEY } from '@quorate/client/internal'
 import * as rpc from '@quorate/client/rpc'
 import type { Page } from 'playwright-core'
 import { z } from 'zod'
@@ -33,7 +34,7 @@ const PAGES = [
   ['access', '/ui#/access', 'deploy-bot'],
   ['operations', '/ui#/operations', 'auth enable'],
 ] as const
-const IN_DOCS: readonly string[] = ['config', 'keys', 'changes']
+const IN_DOCS: readonly string[] = ['config', 'keys', 'changes', 'rollout']
 
 const SCHEMAS = {
   'shop/': z.object({
@@ -119,6 +120,25 @@ async function seed(url: string): Promise<void> {
     await (await clientOf(url, user)).put(key, value, { message })
 }
 
+/** Writes what `quorate config rollout` and an app would have written by the second stage. */
+async function startRollout(url: string): Promise<void> {
+  const q = await clientOf(url, 'maria')
+  const key = `shop/${CANDIDATE_KEY}`
+  const fields = await q.getAll({ prefix: 'shop/' })
+  const base = { revision: String(fields.revision), fields: fields.length }
+  const set = { checkout: 'express', freeShipping: 35 }
+  const lease = await q.lease(600)
+  const messages = ['Start rollout: Try the express checkout', 'Roll out to 1%', 'Roll out to 10%']
+  for (const [stage, message] of messages.entries()) {
+    const candidate = { set, reset: [], stages: [0, 1, 10, 50], stage, rate: 50, base }
+    await q.put(key, JSON.stringify(candidate), { lease, message })
+  }
+  const entry = await q.get(key)
+  const id = { key: entry?.keyBytes, create_revision: entry?.createRevision, stage: 2 }
+  for (let i = 0; i < 400; i++)
+    await q.call(rpc.ReportOutcome, { ...id, trial: i % 5 === 0, failed: i % 101 === 0 })
+}
+
 async function capture(page: Page, name: string): Promise<void> {
   const [, , directory] = process.argv
   // Lets the requests that follow the first render finish.
@@ -153,6 +173,11 @@ try {
     await page.getByText(text).filter({ visible: true }).first().waitFor()
     await capture(page, name)
   }
+  await startRollout(url)
+  await page.goto(`${url}/ui#/config/shop/`)
+  await page.getByRole('button', { name: 'Discard' }).click()
+  await page.getByText('1 of 80').waitFor()
+  await capture(page, 'rollout')
 } finally {
   await browser.close()
   for (const cleanUp of cleanUps) await cleanUp()

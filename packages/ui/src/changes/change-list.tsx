@@ -1,5 +1,6 @@
 /** The keys that a revision or a rollback changes, with their old and new values. */
 import type { Change } from '@quorate/client'
+import { CANDIDATE_KEY } from '@quorate/client/internal'
 import { ArrowRight } from 'lucide'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
@@ -8,6 +9,7 @@ import { Icon } from '../parts/icon.tsx'
 import { Badge } from '../parts/layout.tsx'
 import { hrefOf } from '../router.ts'
 import { Diff } from './diff.tsx'
+import { changedRollout, describeRollout } from './rollouts.ts'
 import { shortKey } from './scope.ts'
 
 const TONES = { create: 'good', update: 'accent', delete: 'danger' } as const
@@ -44,6 +46,18 @@ export function ChangeList({ changes, first, compact, hidesKeys, actionFor }: Ch
     <>
       {changes.slice(0, shown).map((change) => {
         const [key, kind] = [toRaw(change.keyBytes), kindOf(change)]
+        const rollout = !hidesKeys && changedRollout(change)
+        if (rollout) {
+          const prefix = key.slice(0, -CANDIDATE_KEY.length)
+          return (
+            <div key={key} class="key-line">
+              <Badge>{kind === 'delete' ? 'end rollout' : 'rollout'}</Badge>
+              <a class="mono" href={hrefOf({ page: 'config', prefix, query: '' })}>
+                {shortKey(prefix)} {describeRollout(rollout)}
+              </a>
+            </div>
+          )
+        }
         const [from, to] = [change.previous?.value ?? null, change.entry?.value ?? null]
         const [before, after] = [inlineText(from), inlineText(to)]
         const isInline = before !== null && after !== null && before !== after

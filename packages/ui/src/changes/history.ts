@@ -1,5 +1,5 @@
 /** Reads and follows the history of the keys that the user may read. */
-import type { HistoryPage, HistoryRevision } from '@quorate/client'
+import type { Change, HistoryPage, HistoryRevision } from '@quorate/client'
 import { useEffect, useState } from 'preact/hooks'
 import type { Span } from '../keys/raw.ts'
 import { readableSpans, toClientRange } from '../keys/read.ts'
@@ -7,6 +7,7 @@ import { describeError } from '../parts/describe-error.ts'
 import { type LoadFailure, useRetry } from '../parts/retry.ts'
 import { hasReason } from '../reason.ts'
 import type { Session } from '../session.ts'
+import { changedRollout } from './rollouts.ts'
 
 /** The minimum time between two updates, in milliseconds. */
 const REFRESH_MS = 1000
@@ -23,11 +24,15 @@ export interface Filter {
   readonly showsLeased: boolean
 }
 
-function matches({ user, changes }: HistoryRevision, { author, showsLeased }: Filter): boolean {
+function matches({ user, message, changes }: HistoryRevision, filter: Filter): boolean {
+  const isShown = (change: Change) =>
+    change.entry?.lease === 0n ||
+    change.previous?.lease === 0n ||
+    // An update of a candidate without a message only adjusts the sampling.
+    ((message !== null || (change.entry?.version ?? 0) <= 1) && changedRollout(change))
   return (
-    (user ?? '').toLowerCase().includes(author.toLowerCase()) &&
-    (showsLeased ||
-      changes.some(({ entry, previous }) => entry?.lease === 0n || previous?.lease === 0n))
+    (user ?? '').toLowerCase().includes(filter.author.toLowerCase()) &&
+    (filter.showsLeased || changes.some(isShown))
   )
 }
 

@@ -10,6 +10,7 @@ import { hrefOf } from '../router.ts'
 import type { Session } from '../session.ts'
 import { ChangeList, kindOf } from './change-list.tsx'
 import type { RollbackTarget } from './rollback-dialog.tsx'
+import { changedRollout } from './rollouts.ts'
 import { commonScope, isEverything, mayRestore, type Scope, shortKey } from './scope.ts'
 
 const VERBS = { create: 'Created', update: 'Updated', delete: 'Deleted' }
@@ -18,6 +19,11 @@ const ICONS: Readonly<Record<HistoryRevision['cause'], IconNode>> = {
   rollback: Undo2,
   leaseExpired: TimerOff,
   leaseRevoked: TimerOff,
+}
+const ROLLOUT_SUMMARIES = {
+  request: 'Changed a rollout',
+  leaseExpired: 'Rollout expired',
+  leaseRevoked: 'Rollout canceled',
 }
 const FIRST_CHANGES = { compact: 1, list: 3, page: 20 }
 const MAX_MESSAGE_BYTES = 1024
@@ -36,10 +42,17 @@ export function Revision(props: RevisionProps) {
   const { session, entry, keys, compactRevision, layout, onRollback } = props
   const { revision, time, user, message, cause, truncated } = entry
   // Every update of the timeline reads the same changes again. Keep them, and so their diffs.
-  const changes = useMemo(() => entry.changes, [revision, compactRevision, entry.changes.length])
+  const [changes, listed] = useMemo(() => {
+    // A rollout's candidate cannot be restored, and a promotion shows its fields instead.
+    const changes = entry.changes.filter((change) => 'key' in keys || !changedRollout(change))
+    return [changes, changes.length > 0 ? changes : entry.changes] as const
+  }, [revision, compactRevision, entry.changes.length])
   const isCompact = layout === 'compact'
   // A rollback cannot bring back the keys of a lease.
-  const isUndoable = revision > compactRevision && (cause === 'request' || cause === 'rollback')
+  const isUndoable =
+    changes.length > 0 &&
+    revision > compactRevision &&
+    (cause === 'request' || cause === 'rollback')
   const undo = (keys: Scope) => onRollback({ keys, revision: revision - 1n, isUndo: true })
   const changed = changes.map(({ keyBytes }) => toRaw(keyBytes))
   const touched = commonScope(changed, keys)
@@ -50,7 +63,8 @@ export function Revision(props: RevisionProps) {
       icon: Undo2,
       onSelect: () => undo(touched),
     }
-  const restoreItem = revision >= compactRevision &&
+  const restoreItem = changes.length > 0 &&
+    revision >= compactRevision &&
     mayRestore(session, restored) && {
       title: `Restore ${nameOf(restored)} to this revision…`,
       icon: History,
@@ -69,7 +83,7 @@ export function Revision(props: RevisionProps) {
         <Icon of={Undo2} />
       </button>
     )
-  const summary = summarize(entry, 'key' in keys)
+  const summary = summarize({ ...entry, changes }, 'key' in keys)
   const hasSummary = message !== null && (cause !== 'request' || changes.length > 1)
   return (
     <article class="revision">
@@ -103,7 +117,7 @@ export function Revision(props: RevisionProps) {
         )}
       </header>
       <ChangeList
-        changes={changes}
+        changes={listed}
         first={FIRST_CHANGES[layout]}
         compact={isCompact}
         hidesKeys={'key' in keys}
@@ -126,6 +140,8 @@ function nameOf(keys: Scope): string {
 function summarize(entry: HistoryRevision, isOneKey: boolean): string {
   const { cause, changes, truncated } = entry
   if (cause === 'rollback') return `Rolled back to revision ${entry.restoredRevision}`
+  // Only a rollout's candidate has changed.
+  if (changes.length === 0 && !truncated) return ROLLOUT_SUMMARIES[cause]
   if (cause === 'leaseExpired') return 'Lease expired'
   if (cause === 'leaseRevoked') return 'Lease revoked'
   const [kind, other] = new Set(changes.map(kindOf))
@@ -135,7 +151,7 @@ function summarize(entry: HistoryRevision, isOneKey: boolean): string {
 }
 
 /** Returns one line of text, with invisible characters escaped. */
-function formatMessage(message: string): string {
+export function formatMessage(message: string): string {
   const line = message.replace(/[\t\n\r]+/g, ' ')
   return previewValue(new TextEncoder().encode(line), MAX_MESSAGE_BYTES)
 }

@@ -7,6 +7,7 @@ import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { hasReason } from '../reason.ts'
 import type { Session } from '../session.ts'
 import { ChangeList, kindOf } from './change-list.tsx'
+import { changedRollout, useRollout } from './rollouts.ts'
 import { describeScope, type Scope, toClientKeys } from './scope.ts'
 import { describeSkipped, Skipped } from './skipped.tsx'
 import { trackChange } from './track-change.tsx'
@@ -36,6 +37,9 @@ export function RollbackDialog({ session, keys, revision, isUndo, onClose }: Rol
   const { client } = session
   const range = toClientKeys(keys)
   const undone = revision + 1n
+  // Restoring a single field ends a rollout too, although its candidate is not in the preview.
+  const folder = 'key' in keys ? keys.key.slice(0, keys.key.lastIndexOf('/') + 1) : keys.prefix
+  const rollout = useRollout(session, folder)
   const load = async () => {
     try {
       const result = await client.rollback(range, revision, { dryRun: true })
@@ -83,6 +87,9 @@ export function RollbackDialog({ session, keys, revision, isUndo, onClose }: Rol
             This also undoes the later changes to {'key' in keys ? 'this key' : 'all of these keys'}
             , up to revision {String(preview.newest)}.
           </p>
+        )}
+        {isReady && (rollout || preview.changes.some(changedRollout)) && (
+          <p class="caution">This ends the rollout that is in progress.</p>
         )}
         {error !== null && <Failure>{error}</Failure>}
         {preview === null && error === null && <p class="hint">Loading the preview…</p>}

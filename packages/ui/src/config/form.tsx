@@ -1,6 +1,7 @@
 /** The form of one prefix. */
 import { Lock } from 'lucide'
 import { useLayoutEffect, useState } from 'preact/hooks'
+import { useRollout } from '../changes/rollouts.ts'
 import { covers, spanOfScope } from '../changes/scope.ts'
 import { useDraft } from '../keys/drafts.ts'
 import { type Raw, rawOf } from '../keys/raw.ts'
@@ -14,6 +15,7 @@ import { type Edit, type Edits, type Field, fieldOf, isUnchanged } from './field
 import { initialOf } from './json-text.ts'
 import { Records } from './records.tsx'
 import { countChanges, obstacleOf, Review, type ReviewProps } from './review.tsx'
+import { RolloutCard } from './rollout.tsx'
 import { type Configuration, isFieldName, textOf, useConfiguration } from './stored.ts'
 
 export interface FormProps {
@@ -25,6 +27,7 @@ export interface FormProps {
 
 export function Form({ session, prefix, query }: FormProps) {
   const { config, failure, reload, onWritten } = useConfiguration(session, prefix)
+  const rollout = useRollout(session, prefix)
   const [draft, setDraft] = useDraft<Edits>(session, 'form', prefix)
   const edits: Edits = draft ?? new Map()
   /** With `expected`, it leaves an edit alone that the user has changed since. */
@@ -50,11 +53,15 @@ export function Form({ session, prefix, query }: FormProps) {
   }
   return (
     <div class="config-form">
+      {rollout && (
+        <RolloutCard key={rollout.entry.createRevision} {...{ session, rollout, prefix, config }} />
+      )}
       {failure && <Failure>{failure.message}</Failure>}
       {config === null && failure === null && <p class="loading">Loading…</p>}
       {config && <Fields {...{ session, prefix, query, config, edits, update }} />}
       <SaveBar
         {...{ session, prefix, edited, onSaved }}
+        endsRollout={rollout !== undefined}
         onFailed={reload}
         onDiscard={() => setDraft(null)}
       />

@@ -31,6 +31,7 @@ export interface ReviewProps {
   readonly session: Session
   readonly prefix: Raw
   readonly edited: readonly Field[]
+  readonly endsRollout: boolean
   readonly onSaved: (saved: readonly Field[], revision: bigint) => void
   /** The form's values or schema may be out of date. */
   readonly onFailed: () => void
@@ -75,6 +76,7 @@ export function Review({ session, prefix, onSaved, onFailed, onClose, ...props }
           )}
           the {clusterName} cluster.
         </p>
+        {props.endsRollout && <p class="caution">Saving ends the rollout that is in progress.</p>}
         {/* biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users need to scroll it. */}
         <div class="planned" tabIndex={0}>
           {edited.map((field) => (
@@ -95,7 +97,7 @@ export function Review({ session, prefix, onSaved, onFailed, onClose, ...props }
   )
 }
 
-function FieldDiff({ field }: { readonly field: Field }) {
+export function FieldDiff({ field }: { readonly field: Field }) {
   const { title, stored, text, fallback } = field
   const sides = [stored.text ?? fallback, text ?? fallback]
   const [from = null, to = null] = useMemo(
