@@ -94,8 +94,13 @@ export async function runRollout(
   })
   const isPromoted = abortReason === undefined
   warn(isPromoted ? `Promoted as revision ${revision}.\n` : `Aborted: ${abortReason}.\n`)
-  await settle(client, revision)
-  finish(isPromoted ? 'promoted' : 'aborted', { reason: abortReason, revision: String(revision) })
+  const result = { reason: abortReason, revision: String(revision), settled: false }
+  try {
+    await settle(client, revision)
+    result.settled = true
+  } finally {
+    finish(isPromoted ? 'promoted' : 'aborted', result)
+  }
   warn(
     isPromoted ? `Every reader of ${prefix} has the change.\n` : 'No reader has the candidate.\n',
   )
@@ -111,7 +116,7 @@ export async function abortRollout(
   const client = await connect(command)
   const text = `Abort rollout${message === undefined ? '' : `: ${message}`}`
   const { succeeded, revision } = await deleteCandidate(client, prefix, text)
-  warn(succeeded ? 'Aborted.\n' : `No rollout is running under "${prefix}".\n`)
+  warn(succeeded ? 'Aborted.\n' : `No rollout is running under "${prefix}". To see how the last one ended, run: quorate history ${prefix} --prefix\n`)
   // Settle either way, because a candidate that has just expired may still be cached.
   await settle(client, revision)
   warn('No reader has a candidate.\n')
