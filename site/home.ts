@@ -6,47 +6,49 @@ export const HOME_FRONTMATTER = {
   layout: 'home',
   hero: {
     name: 'Quorate',
-    text: 'Strong consistency for Cloudflare Workers',
+    text: 'Configuration that stays up',
     tagline:
-      'A key-value store for configuration, feature flags and locks, replicated across regions on Durable Objects.',
+      'Consistent configuration for Cloudflare Workers, built so that an outage, a typo or a bad change does not take your app down.',
     actions: [
       { theme: 'brand', text: 'Get started', link: '/docs/getting-started/tutorial' },
-      { theme: 'alt', text: 'Use it in a Worker', link: '/docs/getting-started/workers' },
       { theme: 'alt', text: 'Compare', link: '/docs/getting-started/comparison' },
     ],
   },
   features: [
     {
-      title: 'Strongly consistent',
+      title: 'An outage',
       details:
-        'By default, a read sees every write that completed before it started, in any region.',
-      link: '/docs/reference/consistency',
+        'A cluster survives the loss of a region. If all of it fails, readers keep their last value. A new isolate then needs a fallback.',
+      link: '/docs/guides/configuration#handle-outages',
     },
     {
-      title: 'Survives a region outage',
-      details: 'Three replicas run Raft. If one region fails, the other two keep serving requests.',
-      link: '/docs/getting-started/concepts',
+      title: 'A typo',
+      details:
+        'The cluster enforces your schema for every tool. Readers skip a write that breaks a rule that only the app can check.',
+      link: '/docs/guides/configuration#publish-the-schema',
+    },
+    {
+      title: 'A bad change',
+      details:
+        'A rollout reaches a few users first, and undoes itself if their requests fail. It cannot catch late or silent failures.',
+      link: '/docs/guides/rollouts',
+    },
+    {
+      title: 'A kill switch',
+      details:
+        'After a settled write, every read sees the change or is marked stale. That takes about 5 seconds, or 35 with a region down.',
+      link: '/docs/reference/consistency#settled-writes',
     },
     {
       title: 'Scales to zero',
-      details: 'An idle cluster hibernates. Watches stay connected, and you pay only for storage.',
+      details:
+        'An idle cluster hibernates, and you pay only for storage. The first write after that is slower.',
       link: '/docs/reference/pricing',
     },
     {
-      title: 'Locks and leader election',
-      details: 'Coordinate Workers with leases, fencing tokens and compare-and-swap transactions.',
-      link: '/docs/guides/locks',
-    },
-    {
-      title: 'Local reads, confirmed changes',
+      title: 'etcd underneath',
       details:
-        'Serve typed configuration from memory, and learn when a change is in effect everywhere.',
-      link: '/docs/guides/configuration',
-    },
-    {
-      title: 'Compatible with etcd',
-      details:
-        'Quorate implements the etcd v3 API. etcdctl and gRPC clients connect through a proxy.',
+        'Transactions, watches, leases and locks, replicated with Raft on Durable Objects. gRPC clients connect through a proxy.',
       link: '/docs/guides/etcd-clients',
     },
   ],

@@ -42,7 +42,7 @@ function renderDiagram(mermaid: string): string {
 
 export default defineConfig({
   title: 'Quorate',
-  description: 'A strongly consistent key-value store on Cloudflare Durable Objects',
+  description: 'Consistent configuration for Cloudflare Workers, with etcd underneath',
   head: [['link', { rel: 'icon', href: logo }]],
   srcDir: 'pages',
   outDir: 'dist',
