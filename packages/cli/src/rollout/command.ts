@@ -116,7 +116,11 @@ export async function abortRollout(
   const client = await connect(command)
   const text = `Abort rollout${message === undefined ? '' : `: ${message}`}`
   const { succeeded, revision } = await deleteCandidate(client, prefix, text)
-  warn(succeeded ? 'Aborted.\n' : `No rollout is running under "${prefix}". To see how the last one ended, run: quorate history ${prefix} --prefix\n`)
+  warn(
+    succeeded
+      ? 'Aborted.\n'
+      : `No rollout is running under "${prefix}". To see how the last one ended, run: quorate history ${prefix} --prefix\n`,
+  )
   // Settle either way, because a candidate that has just expired may still be cached.
   await settle(client, revision)
   warn('No reader has a candidate.\n')
