@@ -20,7 +20,8 @@ export const MAX_ROLLOUT_STAGES = 10
 export const MAX_CANDIDATE_KEY_BYTES = 512
 
 /**
- * The rollouts whose counts a member keeps. It evicts the least recently used, so evicting a running
- * rollout takes this many calls between two polls of its driver. The stage then starts again.
+ * The rollouts whose counts a member keeps. It evicts the least recently used, so evicting a
+ * running rollout takes this many calls between two polls of its driver. The stage then starts
+ * again.
  */
 export const MAX_COUNTED_ROLLOUTS = 4 * MAX_REPORTS_PER_SECOND

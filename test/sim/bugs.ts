@@ -598,14 +598,14 @@ export const BUGS: readonly Bug[] = [
     20,
     'member/api/dispatch.ts',
     'if (!call.clientAssignedId) return call',
-    "if (!call.clientAssignedId || this.#replica.nameOf(this.#replica.identity.id) !== 'm1') return call",
+    "if (!call.clientAssignedId || replica.nameOf(replica.identity.id) !== 'm1') return call",
   ),
   bug(
     'bind a request ID to the member that receives it',
     20,
     'member/api/dispatch.ts',
-    'this.#replica.access.userName(call)',
-    '[this.#replica.access.userName(call), this.#replica.identity.id].join()',
+    'replica.access.userName(call)',
+    '[replica.access.userName(call), replica.identity.id].join()',
   ),
   bug(
     'compact the revision that a backup is reading',

@@ -5,6 +5,9 @@ import type { Entry } from './entry.ts'
 /** Relative to the configuration's prefix. It is nested, so it is not a field. */
 export const CANDIDATE_KEY = '.rollout/candidate'
 
+/** The message of a rollout's first revision. The user's own message follows it after ": ". */
+export const START_MESSAGE = 'Start rollout'
+
 /** How many requests of each group the whole fleet reports per second, at most and on average. */
 export const SAMPLES_PER_SECOND = 50
 

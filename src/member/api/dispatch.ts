@@ -462,7 +462,7 @@ function checkFormat(
 }
 
 /** Returns the call with its request ID scoped to the caller, if the client chose the ID. */
-function scoped({ access }: Replica, call: Call): Call {
+function scoped(replica: Replica, call: Call): Call {
   if (!call.clientAssignedId) return call
-  return { ...call, requestId: scopedRequestId(call, access.userName(call)) }
+  return { ...call, requestId: scopedRequestId(call, replica.access.userName(call)) }
 }

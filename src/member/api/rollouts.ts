@@ -2,12 +2,14 @@
  * Counts the outcomes of requests during guarded rollouts. The counts are only in memory: losing
  * them delays a rollout, but cannot make it pass. See docs/internals/rollouts.md.
  */
+import { sha256 } from '@noble/hashes/sha2.js'
+import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { EMPTY } from '../../base/bytes.ts'
 import { FairRateLimit } from '../../base/fair-rate-limit.ts'
 import { hexOf } from '../../base/hex.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { accountOf } from '../../etcd/call-owner.ts'
-import { decode, encode, type Messages } from '../../etcd/codec.ts'
+import { decode, encode } from '../../etcd/codec.ts'
 import type { MethodOf } from '../../etcd/methods.ts'
 import {
   MAX_CANDIDATE_KEY_BYTES,
@@ -22,14 +24,15 @@ import type { Reply } from '../turn/reply.ts'
 import type { IncomingCall } from './call-meter.ts'
 import type { HandlerContext } from './context.ts'
 
-type Counts = Record<keyof Messages['StageOutcomes'], number>
+/** The counts of one stage, in the order in which they are stored. */
+const COUNTS = ['controlSuccesses', 'controlFailures', 'trialSuccesses', 'trialFailures'] as const
 
 export class RolloutCalls {
   readonly #replica: Replica
   readonly #context: HandlerContext
   readonly #rateLimit: FairRateLimit
   /** The counts of each stage, by rollout. The most recently used comes last. */
-  readonly #rollouts = new Map<string, Counts[]>()
+  readonly #rollouts = new Map<bigint, Uint32Array>()
 
   constructor(replica: Replica, clock: Clock, context: HandlerContext) {
     this.#replica = replica
@@ -46,26 +49,35 @@ export class RolloutCalls {
         Code.InvalidArgument,
         `quorate: a rollout can have up to ${MAX_ROLLOUT_STAGES} stages, and its key up to ${MAX_CANDIDATE_KEY_BYTES} bytes`,
       )
-    const id = `${hexOf(key)} ${createRevision}`
-    const stages = this.#rollouts.get(id) ?? []
-    if (method === quorate.member.Method.GET_OUTCOMES)
-      reply({ body: encode('GetOutcomesResponse', { header: this.#context.header(), stages }) })
-    else {
+    // A digest as a number takes the least memory.
+    const digest = sha256
+      .create()
+      .update(key)
+      .update(utf8ToBytes(` ${createRevision}`))
+      .digest()
+    const id = BigInt(`0x${hexOf(digest)}`)
+    let counts = this.#rollouts.get(id)
+    if (method === quorate.member.Method.GET_OUTCOMES) {
+      const response = { header: this.#context.header(), stages: stagesOf(counts ?? []) }
+      reply({ body: encode('GetOutcomesResponse', response) })
+    } else {
       if (!this.#rateLimit.tryTake(accountOf(call).principal)) throw Errors.tooManyRequests()
-      while (stages.length <= stage)
-        stages.push({
-          trialSuccesses: 0,
-          trialFailures: 0,
-          controlSuccesses: 0,
-          controlFailures: 0,
-        })
-      const counts = stages[stage] as Counts
-      counts[`${trial ? 'trial' : 'control'}${failed ? 'Failures' : 'Successes'}`]++
+      counts ??= new Uint32Array(MAX_ROLLOUT_STAGES * COUNTS.length)
+      const index = stage * COUNTS.length + (trial ? 2 : 0) + (failed ? 1 : 0)
+      counts[index] = (counts[index] ?? 0) + 1
       reply({})
     }
     this.#rollouts.delete(id)
-    if (stages.length > 0) this.#rollouts.set(id, stages)
-    const [oldest = ''] = this.#rollouts.keys()
+    if (counts) this.#rollouts.set(id, counts)
+    const [oldest = 0n] = this.#rollouts.keys()
     if (this.#rollouts.size > MAX_COUNTED_ROLLOUTS) this.#rollouts.delete(oldest)
   }
+}
+
+/** Returns the outcomes of each stage, up to the last one that has any. */
+function stagesOf([...counts]: Iterable<number>) {
+  const length = Math.ceil((counts.findLastIndex(Boolean) + 1) / COUNTS.length)
+  return Array.from({ length }, (_, stage) =>
+    Object.fromEntries(COUNTS.map((name, i) => [name, counts[stage * COUNTS.length + i]])),
+  )
 }

@@ -3,7 +3,13 @@
  * the fields change only in the last transaction. See docs/internals/rollouts.md.
  */
 import { type Client, type Lease, op, QuorateError } from '@quorate/client'
-import { CANDIDATE_KEY, type Candidate, isFieldName, sleep } from '@quorate/client/internal'
+import {
+  CANDIDATE_KEY,
+  type Candidate,
+  isFieldName,
+  START_MESSAGE,
+  sleep,
+} from '@quorate/client/internal'
 import { GetOutcomes, type StageOutcomes } from '@quorate/client/rpc'
 import {
   checkCommit,
@@ -129,7 +135,7 @@ class Driver {
     const listening = { signal: this.#ended.signal }
     signal.addEventListener('abort', () => this.#end('it was interrupted'), listening)
     this.#lease.lost.addEventListener('abort', () => this.#end('its lease was lost'), listening)
-    if (!(await this.#publish({}, `Start rollout${suffix}`)))
+    if (!(await this.#publish({}, START_MESSAGE + suffix)))
       throw new CommandError(
         `a rollout is already running under "${prefix}"`,
         EXIT.error,

@@ -1,5 +1,6 @@
 /** Shows a running rollout, and aborts it. Only the CLI drives one. */
 import { op } from '@quorate/client'
+import { START_MESSAGE } from '@quorate/client/internal'
 import { GetOutcomes, type StageOutcomes } from '@quorate/client/rpc'
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { MAX_ROLLOUT_STAGES } from '../../../../src/limits/rollouts.ts'
@@ -58,7 +59,7 @@ export function RolloutCard({ session, rollout, prefix, config }: CardProps) {
       left > 0 && <p class="hint">And {left.toLocaleString('en')} more</p>,
     ]
   }, [rollout, config])
-  const reason = origin?.message.replace(/^Start rollout(?:: |$)/, '')
+  const reason = origin?.message.replace(RegExp(`^${START_MESSAGE}(?:: |$)`), '')
   const started = origin?.time && (
     <>
       Started <RelativeTime time={origin.time} />
