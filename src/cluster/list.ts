@@ -114,7 +114,7 @@ const LIST_ERRORS: Readonly<Record<number, (name: string) => EtcdError>> = {
 export function noSuchCluster(name: string): EtcdError {
   return new EtcdError(
     Code.NotFound,
-    `quorate: cluster ${name} does not exist. Create it with POST /clusters/${name}`,
+    `quorate: cluster ${name} does not exist. Create it with "quorate clusters create ${name}"`,
   )
 }
 

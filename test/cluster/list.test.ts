@@ -132,7 +132,7 @@ describe('validating a change', () => {
     [
       'deleting an unknown cluster',
       remove('b'),
-      'quorate: cluster b does not exist. Create it with POST /clusters/b',
+      'quorate: cluster b does not exist. Create it with "quorate clusters create b"',
     ],
     ['deleting a cluster twice', remove('gone'), undefined],
   ] as const)('%s', (_, change, message) => expect(errorMessage(list, change)).toBe(message))

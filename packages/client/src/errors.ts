@@ -131,7 +131,9 @@ export function serverError(
   // Check the reason, because rate limit errors have the same code as size and quota errors.
   const isRateLimit = reason === 'tooManyRequests' || reason === 'tooManyAttempts'
   const retryable = code === 'UNAVAILABLE' || isRateLimit
-  return new QuorateError(code, message, { reason, retryable, outcome })
+  // The wire format keeps etcd's text, which does not explain the problem.
+  const hint = reason === 'userEmpty' ? ' (the cluster requires a login)' : ''
+  return new QuorateError(code, message + hint, { reason, retryable, outcome })
 }
 
 /** Returns the error for a response with status 200 that lacks what a cluster always sends. */

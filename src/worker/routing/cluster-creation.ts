@@ -161,7 +161,7 @@ export function notCreatedError({
   key,
 }: Pick<ClusterLocation, 'cluster' | 'key'>): EtcdError {
   if (key === DEFAULT_CLUSTER) {
-    const message = `quorate: cluster ${cluster} has not been created. Create it with POST /clusters/${cluster}`
+    const message = `quorate: cluster ${cluster} has not been created. Create it with "quorate clusters create ${cluster}"`
     return new EtcdError(Code.Unavailable, message, 'clusterNotCreated')
   }
   const hint =

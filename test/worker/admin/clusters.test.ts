@@ -51,7 +51,7 @@ describe('a cluster', () => {
     expect(header.cluster_id).toBe(created.id)
     expect(await d.ok(`/clusters/${name}`, {}, {}, 'DELETE')).toEqual({ name, state: 'deleted' })
     expect(await d.errorMessage(`/clusters/${name}/v3/kv/put`, key('k1'))).toBe(
-      `quorate: cluster ${name} does not exist. Create it with POST /clusters/${name}`,
+      `quorate: cluster ${name} does not exist. Create it with "quorate clusters create ${name}"`,
     )
     expect((await d.json('GET', `/clusters/${name}`))[0]).toBe(404)
     expect((await d.json('DELETE', `/clusters/${name}`))[0]).toBe(404)
@@ -198,7 +198,7 @@ describe('request validation', () => {
       '/clusters/nowhere/v3/kv/range',
       key('k'),
       404,
-      'cluster nowhere does not exist. Create it with POST /clusters/nowhere',
+      'cluster nowhere does not exist. Create it with "quorate clusters create nowhere"',
     ],
     ['PUT', '/clusters/x', {}, 501, 'Method Not Allowed'],
   ] as const)('rejects %s %s %j', async (method, path, body, status, message) => {
@@ -259,10 +259,10 @@ describe('request validation', () => {
     const [status, { message }] = await d.json('POST', `/clusters/${uniqueName()}`)
     expect([status, message]).toEqual([
       503,
-      'quorate: cluster default has not been created. Create it with POST /clusters/default',
+      'quorate: cluster default has not been created. Create it with "quorate clusters create default"',
     ])
     expect(await d.errorMessage(`/clusters/${uniqueName()}/v3/kv/range`, key('k'))).toContain(
-      'Create it with POST /clusters/default',
+      'Create it with "quorate clusters create default"',
     )
   })
 })

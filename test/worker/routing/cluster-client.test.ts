@@ -438,7 +438,7 @@ describe('an uninitialized cluster', () => {
       write(Method.PUT, 1),
     )
     expect(response.code).toBe(14)
-    expect(response.message).toContain('Create it with POST /clusters/default')
+    expect(response.message).toContain('Create it with "quorate clusters create default"')
   })
 
   test('is not assumed from one uninitialized member if another responds', async () => {
