@@ -2,7 +2,7 @@
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { faultToleranceFindings } from '../src/doctor/finding.ts'
 import { projectFindings } from '../src/doctor/project.ts'
 
@@ -11,6 +11,7 @@ const MEMBERS = '[[durable_objects.bindings]]\nname = "MEMBERS"\nclass_name = "Q
 const MIGRATION = '[[migrations]]\ntag = "v1"\nnew_sqlite_classes = ["QuorateMember"]\n'
 const SERVICE = '[[services]]\nbinding = "Q"\nservice = "quorate"\n'
 const BOUND = '[[services]]\nbinding = "Q"\nservice = "config"\nentrypoint = "QuorateBinding"\n'
+const inProd = (table: string) => table.replace('[[', '[[env.prod.')
 
 test.each([
   ['', 'passed', ''],
@@ -76,7 +77,24 @@ test.each([
   [`${BOUND}props = { user = 1 }\n`, 'failed', 'not a string'],
   [`${BOUND}props = { cluster = "A B" }\n`, 'failed', 'not a cluster name'],
   [`${BOUND}props = "app"\n`, 'failed', 'not an object'],
-  [`${BOUND.replace('[[', '[[env.prod.')}props = { usr = "a" }\n`, 'failed', 'of env.prod'],
+  [`${BOUND}${inProd(BOUND)}props = { usr = "a" }\n`, 'failed', 'env.prod: the binding Q has'],
+  [`${BOUND}${inProd(BOUND)}`, 'passed', 'configured correctly'],
+  [`${BOUND}[env.prod]\n`, 'failed', 'env.prod: the binding Q is missing'],
+  [`${BOUND}${inProd(BOUND).replace('"Q"', '"R"')}`, 'failed', 'the binding Q is missing'],
+  [inProd(BOUND), 'warning', 'wrangler.toml: the binding Q is missing'],
+  [`${SIGNAL}${MEMBERS}${MIGRATION}[env.prod]\n`, 'failed', 'the binding MEMBERS is missing'],
+  [`${SIGNAL}${MEMBERS}${MIGRATION}${inProd(MEMBERS)}`, 'passed', 'configured correctly'],
+  [`${SIGNAL}${MEMBERS}${MIGRATION}${inProd(BOUND)}`, 'passed', 'configured correctly'],
+  [
+    `${SIGNAL}${MEMBERS}${MIGRATION}[env.prod]\nmigrations = []\n${inProd(MEMBERS)}`,
+    'failed',
+    'env.prod: QuorateMember is not declared',
+  ],
+  [
+    `${BOUND}${inProd(BOUND)}[env.prod.vars]\nQUORATE_ROOT_PASSWORD = "x"\n`,
+    'failed',
+    'env.prod: QUORATE_ROOT_PASSWORD is in [vars]',
+  ],
 ])('reports the configuration %j as %s: %s', async (text, state, message) => {
   const dir = tempDir()
   if (text !== '') writeFileSync(join(dir, 'wrangler.toml'), text)
@@ -84,6 +102,22 @@ test.each([
   expect(findings).toHaveLength(text === '' ? 0 : 1)
   if (text !== '')
     expect(findings[0]).toMatchObject({ state, message: expect.stringContaining(message) })
+})
+
+test('checks only the selected environment', async () => {
+  const dir = tempDir()
+  writeFileSync(join(dir, 'wrangler.toml'), `${BOUND}${inProd(BOUND)}[env.staging]\n`)
+  const check = (env?: string) => projectFindings(dir, undefined, env)
+  const message = 'wrangler.toml: env.prod is configured correctly'
+  expect(await check('prod')).toEqual([{ state: 'passed', message }])
+  await expect(check('stagign')).rejects.toThrow('Its environments: prod, staging')
+  writeFileSync(join(dir, '.env'), '# CLOUDFLARE_ENV=staging\nCLOUDFLARE_ENV="prod"\n')
+  expect(await check()).toEqual([{ state: 'passed', message }])
+  vi.stubEnv('CLOUDFLARE_ENV', '')
+  onTestFinished(() => void vi.unstubAllEnvs())
+  expect(await check()).toMatchObject([
+    { state: 'failed', advice: expect.stringContaining('quorate init --service --env staging') },
+  ])
 })
 
 test('reports a data directory that other users can read', async () => {

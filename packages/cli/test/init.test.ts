@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { projectFindings } from '../src/doctor/project.ts'
 import { programWith } from '../src/program.ts'
 import { findConfig, listAt } from '../src/project/config.ts'
 import { withExport } from '../src/project/module.ts'
@@ -105,6 +106,48 @@ test.each([
     user: 'shop',
     cluster: 'prod',
   })
+})
+
+const servicesIn = (dir: string, name: string) =>
+  listAt(findConfig(dir).data, [...(name === '' ? [] : ['env', name]), 'services'])
+
+test.each([
+  ['wrangler.jsonc', '{ "env": { "staging": {}, "production": { "vars": { "A": "b" } } } }'],
+  ['wrangler.toml', '[env.staging]\nservices = []\n[env.production.vars]\nA = "b"\n'],
+])('--service binds each environment in %s to a deployment of its own', async (name, text) => {
+  const dir = createProject({ [name]: text })
+  await init('--service', 'live', '--env', 'production', '--app-user', 'shop', '--yes')
+  expect([...servicesIn(dir, ''), ...servicesIn(dir, 'staging')]).toEqual([])
+  await init('--service', '--yes')
+  vi.stubEnv('CLOUDFLARE_ENV', 'qa')
+  onTestFinished(() => void vi.unstubAllEnvs())
+  await init('--service', '--yes')
+  vi.unstubAllEnvs()
+  const services = ['quorate', 'quorate-staging', 'live', 'quorate-qa']
+  expect(['', 'staging', 'production', 'qa'].flatMap((env) => servicesIn(dir, env))).toMatchObject(
+    services.map((service) => ({ binding: 'QUORATE', service, props: { user: 'shop' } })),
+  )
+  expect(await projectFindings(dir)).toMatchObject([{ state: 'passed' }])
+})
+
+test("an environment's binding keeps the name and the restrictions of the top level's", async () => {
+  const props = { user: 'shop', prefix: 'shop/' }
+  const binding = { binding: 'Q', service: 'store', entrypoint: 'QuorateBinding', props }
+  const dir = createProject({ 'wrangler.json': JSON.stringify({ services: [binding] }) })
+  await init('--service', '-e', 'staging', '--yes')
+  expect(servicesIn(dir, 'staging')).toEqual([{ ...binding, service: 'store-staging' }])
+})
+
+test('embeds a cluster in environments that inherit or override settings', async () => {
+  const own = 'main = "own.ts"\ncompatibility_flags = ["nodejs_compat"]\nmigrations = []\n'
+  const text = `${MINIMAL_TOML}[env.a]\n[env.b]\n${own}`
+  const dir = createProject({ 'wrangler.toml': text, 'index.ts': MODULE, 'own.ts': MODULE })
+  await init('--yes')
+  expect(await projectFindings(dir)).toMatchObject([{ state: 'passed' }])
+  expect(Object.keys(Object(findConfig(dir).data.env).a)).toEqual(['durable_objects'])
+  expect(listAt(findConfig(dir).data, ['migrations'])).toHaveLength(1)
+  for (const name of ['index.ts', 'own.ts'])
+    expect(readFileSync(join(dir, name), 'utf8')).toContain('export { QuorateMember }')
 })
 
 test('an existing binding without a user is reported', async () => {

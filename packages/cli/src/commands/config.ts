@@ -1,11 +1,12 @@
 /** The commands for configuration as `q.config` reads it: one key per field, each holding JSON. */
 import { createHash } from 'node:crypto'
+import { writeFile } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import type { Client } from '@quorate/client'
 import { addName, isJson } from '@quorate/client/internal'
 import { type Command, Option } from 'commander'
 import { loadSchema } from '../config/load.ts'
-import { publish } from '../config/publish.ts'
+import { publish, withSchema } from '../config/publish.ts'
 import { formatProblems, normalizeJson, textToJson } from '../config/schemas.ts'
 import {
   changesOf,
@@ -21,7 +22,7 @@ import {
   storedProblems,
 } from '../config/stored.ts'
 import { connect } from '../connect.ts'
-import { CommandError, EXIT } from '../errors.ts'
+import { CommandError, EXIT, fileError } from '../errors.ts'
 import { isTyped, readItems, writeItems } from '../files/index.ts'
 import { example, prose } from '../help.ts'
 import { messageOption } from '../message-option.ts'
@@ -43,6 +44,9 @@ interface Options extends SettleOption {
   readonly message?: string
   readonly reset?: readonly string[]
   readonly reviewed?: string
+  readonly schema?: string
+  readonly idFile?: string
+  readonly file?: string
   readonly yes?: boolean
   readonly dryRun?: boolean
 }
@@ -96,6 +100,8 @@ keeps the type of its stored value, and a new field is a string unless the text 
     'shop/ shop.json',
   )
     .argument('<file>', FILE)
+    .option('--schema <file[#export]>', 'compare as if this schema were already published')
+    .option('--id-file <file>', 'write the ID for --reviewed to a file, and exit with 0 on a diff')
     .action(diff)
   addSettleOption(
     define(
@@ -107,7 +113,7 @@ A terminal shows the diff and asks for confirmation. Elsewhere, pass --reviewed 
     ),
   )
     .argument('<file>', FILE)
-    .option('--reviewed <id>', 'fail if anything has changed since "config diff" printed this ID')
+    .addOption(reviewedOption())
     .option('-y, --yes', 'push without a review')
     .addOption(messageOption())
     .action(push)
@@ -141,6 +147,8 @@ rollout ends if this command does. Exits with 0 if the change was promoted, and 
     ),
   )
     .argument('[field=value...]', 'fields to set, as in "config set"')
+    .option('--file <file>', 'roll out what "config push" would change, instead of assignments')
+    .addOption(reviewedOption())
     .addOption(resetOption())
     .addOption(messageOption())
     .action(rollout)
@@ -154,6 +162,11 @@ function resetOption(): Option {
     '--reset <field>',
     'delete the key, so that the default applies (repeatable)',
   ).argParser((name, names: string[] = []) => [...names, name])
+}
+
+function reviewedOption(): Option {
+  const description = 'fail if anything has changed since "config diff" printed this ID'
+  return new Option('--reviewed <id>', description)
 }
 
 async function publishFile(prefix: string, source: string, options: Options, command: Command) {
@@ -242,7 +255,12 @@ async function rollout(
   options: Options & RolloutOptions,
   command: Command,
 ) {
-  const { config, patch } = await readPatch(prefix, assignments, options, command)
+  const { file, reset = [], reviewed } = options
+  if (file === undefined ? reviewed !== undefined : assignments.length + reset.length > 0)
+    throw usageError('--reviewed requires --file, which cannot be combined with fields')
+  const { config, patch } = await (file === undefined
+    ? readPatch(prefix, assignments, options, command)
+    : compare(prefix, file, options, command))
   const changes = changesOf(config, patch)
   process.stderr.write(formatChanges(config, changes, process.stderr))
   await runRollout(config, changes, options, command)
@@ -309,37 +327,46 @@ function checkFormat(file: string): void {
   if (!isTyped(file, undefined)) throw usageError(`${file} is not a JSON or YAML file`)
 }
 
-/** Compares a file with the stored fields. `id` changes if either does, or if the schema does. */
-async function compare(prefix: string, file: string, command: Command) {
+/**
+ * Compares a file with the stored fields. `id` changes if either does, or if the schema does. Throws
+ * if there are changes, and they are not the `reviewed` ones.
+ */
+async function compare(prefix: string, file: string, options: Options, command: Command) {
+  const { schema, reviewed } = options
   checkFormat(file)
   const items = await readItems(file, undefined)
   const client = await connect(command)
-  const config = await readConfig(client, prefix)
+  const current = await readConfig(client, prefix)
+  const config = schema === undefined ? current : withSchema(current, await loadSchema(schema))
   const patch = new Map<string, Uint8Array | undefined>()
   for (const name of config.fields.keys()) patch.set(name, undefined)
   for (const { key, value } of items) patch.set(Buffer.from(key).toString(), value)
   const changes = changesOf(config, patch)
-  const hash = createHash('sha256').update(`${prefix}\n${config.published.revision}`)
+  const hash = createHash('sha256').update(`${prefix}\n`).update(config.published.json)
   for (const [name, value] of patch) {
     const stored = config.fields.get(name)
     hash.update(
       JSON.stringify([name, `${stored?.revision}`, `${stored?.value.join()}`, value?.join()]),
     )
   }
-  return { client, config, changes, id: hash.digest('hex').slice(0, 12) }
+  const id = hash.digest('hex').slice(0, 12)
+  if (changes.size > 0 && reviewed !== undefined && reviewed !== id) throw new ReviewConflict()
+  return { client, config, patch, changes, id }
 }
 
-async function diff(prefix: string, file: string, _: Options, command: Command) {
-  const { config, changes, id } = await compare(prefix, file, command)
+async function diff(prefix: string, file: string, options: Options, command: Command) {
+  const { config, changes, id } = await compare(prefix, file, options, command)
   showChanges(command, config, changes, { id })
   warn(changes.size > 0 ? `To push exactly this, use --reviewed ${id}\n` : 'No differences.\n')
-  if (changes.size > 0) process.exitCode = EXIT.error
+  const { idFile } = options
+  if (idFile !== undefined)
+    await writeFile(idFile, `${id}\n`).catch((error) => Promise.reject(fileError(idFile, error)))
+  else if (changes.size > 0) process.exitCode = EXIT.error
 }
 
 async function push(prefix: string, file: string, options: Options, command: Command) {
-  const { client, config, changes, id } = await compare(prefix, file, command)
+  const { client, config, changes, id } = await compare(prefix, file, options, command)
   const { reviewed, yes } = options
-  if (changes.size > 0 && reviewed !== undefined && reviewed !== id) throw new ReviewConflict()
   if (changes.size > 0 && reviewed === undefined && !yes) {
     process.stderr.write(formatChanges(config, changes, process.stderr))
     if (!(await confirm('Push these changes?')))

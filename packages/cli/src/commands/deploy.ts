@@ -37,8 +37,9 @@ import { shellWord } from '../output/shell.ts'
 import { show, write } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
 import { jurisdictionOption, placementEnv, printWarnings, warnAboutRegions } from '../placement.ts'
-import { APP_USER, serviceEntry } from '../project/binding.ts'
-import { snippetFor } from '../project/config.ts'
+import { APP_USER, DEFAULT_SERVICE, serviceEntry } from '../project/binding.ts'
+import { environmentOption } from '../project/environment.ts'
+import { deploymentOf } from '../project/local.ts'
 import { runWrangler } from '../project/wrangler.ts'
 import { usageError } from '../ranges.ts'
 import { checkReplicaRegions } from '../replicas.ts'
@@ -47,7 +48,8 @@ interface DeployOptions {
   readonly regions?: readonly string[]
   readonly replicas?: readonly string[]
   readonly jurisdiction?: string
-  readonly name: string
+  readonly name?: string
+  readonly env?: string
   readonly appUser?: string | true
   readonly dryRun?: boolean
 }
@@ -56,6 +58,8 @@ interface DeployOptions {
 interface Plan {
   readonly globals: Globals
   readonly name: string
+  /** The app's Wrangler environment. Empty for the top level. */
+  readonly environment: string
   readonly cluster: string
   readonly regions: readonly string[] | undefined
   readonly replicas: readonly string[] | undefined
@@ -104,7 +108,11 @@ and all users. To also create a missing cluster or user, pass --endpoints and --
       splitReplicaRegions,
     )
     .addOption(jurisdictionOption())
-    .option('--name <name>', 'name of the Worker', 'quorate')
+    .addOption(environmentOption("the app's Wrangler environment to deploy Quorate for"))
+    .option(
+      '--name <name>',
+      `name of the Worker (default: the service that the app binds to, or ${DEFAULT_SERVICE}[-<env>])`,
+    )
     .option(
       '--app-user [name]',
       `user to create for service bindings, even in an existing cluster (default: ${APP_USER})`,
@@ -130,7 +138,7 @@ and all users. To also create a missing cluster or user, pass --endpoints and --
     command,
     'quorate deploy --regions weur,enam,apac',
     'quorate deploy --regions weur,enam,apac --replicas wnam,oc',
-    'quorate deploy --name config --dry-run',
+    'quorate deploy --env staging --dry-run',
   )
 }
 
@@ -138,10 +146,9 @@ function splitList(text: string): string[] {
   return text.split(',').map((item) => item.trim())
 }
 
-function buildPlan(
-  command: Command,
-  { name, regions, replicas, jurisdiction, appUser }: DeployOptions,
-): Plan {
+function buildPlan(command: Command, options: DeployOptions): Plan {
+  const { regions, replicas, jurisdiction, appUser } = options
+  const { name, environment } = deploymentOf(options)
   const globals = globalsOf(command)
   // Otherwise one deployment's password could become the root password of another.
   if (globals.savedLogin !== undefined)
@@ -170,7 +177,7 @@ function buildPlan(
   const url = isOwn ? endpoint.replace(/\/$/, '') : undefined
   const wantsUser = appUser !== undefined
   const placement = { regions, replicas, jurisdiction }
-  return { globals, name, cluster, ...placement, password, url, binding, wantsUser }
+  return { globals, name, environment, cluster, ...placement, password, url, binding, wantsUser }
 }
 
 function checkJurisdiction(jurisdiction: string, regions: readonly string[] | undefined): void {
@@ -241,7 +248,9 @@ async function update(worker: Worker, deployed: Version, plan: Plan): Promise<De
     ...replicaVariables(plan, env.QUORATE_REPLICAS),
   }
   warnAboutRegions(configuredRegions({ ...env, ...variables }))
-  warn('Updating the code. Bindings, crons and routes are kept, even if wrangler warns below.\n')
+  warn(
+    `Updating ${plan.name}. Bindings, crons and routes are kept, even if wrangler warns below.\n`,
+  )
   await updateWorker(worker, deployed, variables)
   const notes = ['Updated the code and kept the configuration.']
   // The owner may have left the password unset on purpose, so set it only if one was passed.
@@ -391,16 +400,17 @@ function setupError(error: unknown, plan: Plan, url = '<url>', password?: string
 }
 
 function formatResult(
-  { name, cluster, binding }: Plan,
+  { name, environment, cluster, binding }: Plan,
   { url, password, notes }: DeployResult,
 ): string {
   const clusterFlag = cluster === DEFAULT_CLUSTER ? '' : ` --cluster-name ${cluster}`
   const shell = [
-    `quorate login ${shellWord(url ?? '')} --profile ${name}${clusterFlag}`,
-    `quorate --profile ${name} put hello world`,
+    `quorate login ${shellWord(url ?? '')} --profile ${environment || name}${clusterFlag}`,
+    `quorate --profile ${environment || name} put hello world`,
   ]
   const indented = (text: string) => text.trimEnd().replace(/^/gm, '  ')
-  const { file, text } = snippetFor(process.cwd(), { path: ['services'], entry: binding })
+  const envFlag = environment && ` --env ${environment}`
+  const init = `quorate init --service ${name}${envFlag} --app-user ${binding.props.user}${clusterFlag}`
   const paragraphs = [
     [`The Worker ${name} is deployed${url === undefined ? '.' : ` at ${url}`}`, ...notes].join(
       '\n',
@@ -412,8 +422,8 @@ function formatResult(
     ...(url === undefined
       ? []
       : ['To test the deployment:', indented(`quorate --user root verify ${shellWord(url)}`)]),
-    `To use it from a Worker in the same account, add this to its ${file}:`,
-    indented(text),
+    'To bind a Worker in the same account to it, run this in its directory:',
+    indented(init),
   ]
   return `\n${paragraphs.join('\n\n')}\n`
 }

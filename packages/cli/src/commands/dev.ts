@@ -9,7 +9,8 @@ import { CommandError } from '../errors.ts'
 import { readItems } from '../files/index.ts'
 import { example } from '../help.ts'
 import { warn } from '../output/terminal.ts'
-import { boundService, defaultDataDir, embedsCluster } from '../project/local.ts'
+import { environmentOption } from '../project/environment.ts'
+import { boundClusterUrl, defaultDataDir, projectSetup } from '../project/local.ts'
 import { usageError } from '../ranges.ts'
 import { loadServer } from '../server.ts'
 import { runCommand } from '../spawn.ts'
@@ -30,14 +31,15 @@ export function register(program: Command): void {
     // The server parses its own options and prints its own help.
     .helpOption(false)
     .allowUnknownOption()
+    .addOption(environmentOption('Wrangler environment whose binding to serve'))
     .argument('[options...]')
     .addHelpText('after', '\nRun "quorate dev --help" to list the options.')
-    .action(() => {
+    .action(({ env }: { readonly env?: string }) => {
       // Commander drops the "--" if no unknown option precedes it.
       const end = process.argv.indexOf('--')
       const app = end < 0 ? [] : process.argv.slice(end + 1)
       const own = command.args.slice(0, command.args.length - app.length)
-      return runDev(own.at(-1) === '--' ? own.slice(0, -1) : own, app)
+      return runDev(own.at(-1) === '--' ? own.slice(0, -1) : own, app, env)
     })
   example(
     command,
@@ -47,16 +49,24 @@ export function register(program: Command): void {
   )
 }
 
-async function runDev(args: readonly string[], app: readonly string[]): Promise<void> {
+async function runDev(
+  args: readonly string[],
+  app: readonly string[],
+  env?: string,
+): Promise<void> {
   const server = await loadServer()
-  const options = server.clusterOptions(args, { defaultDataDir, boundService })
+  const project = projectSetup(env, app)
+  const options = server.clusterOptions(args, {
+    defaultDataDir,
+    boundService: () => project.service,
+  })
   if (options === null) return
   const { seed: file } = options
   if (file === '-') throw usageError('--seed requires a file, and cannot read stdin')
   // Report a bad file before anything is started.
   if (typeof file === 'string') await readItems(file, undefined)
   const schemas = (options.schemas ?? []).map(parseSchemaFlag)
-  if ((app.length > 0 || process.connected) && embedsCluster())
+  if ((app.length > 0 || process.connected) && project.embedsCluster)
     warn('This app embeds its own cluster, so it does not need "quorate dev" or the Vite plugin.\n')
   // The server changes both of these.
   const [cwd, umask] = [process.cwd(), process.umask()]
@@ -77,14 +87,15 @@ async function runDev(args: readonly string[], app: readonly string[]): Promise<
     },
   })
   if (cluster !== undefined) {
+    const url = options.service ? await boundClusterUrl(cluster.url, project.cluster) : cluster.url
     const cli = (...args: string[]): Promise<number> => {
       const self = [process.execPath, ...process.execArgv, process.argv[1] ?? '']
       // The user's variables may select another cluster or user.
       const env = Object.entries(process.env).filter(([name]) => !/^(QUORATE|ETCDCTL)_/.test(name))
-      const flags = ['--endpoints', cluster.url, '--command-timeout', `${SEED_TIMEOUT_MS}ms`]
+      const flags = ['--endpoints', url, '--command-timeout', `${SEED_TIMEOUT_MS}ms`]
       return start([...self, ...flags, ...args], Object.fromEntries(env))
     }
-    const needsSeed = typeof file === 'string' && (await isUnused(cluster.url))
+    const needsSeed = typeof file === 'string' && (await isUnused(url))
     // A schema that cannot be published does not stop the cluster, which is needed to fix values.
     for (const { prefix, source, directory } of schemas)
       await runOnChange(directory, stopping.signal, () => cli('config', 'publish', prefix, source))
@@ -97,8 +108,9 @@ async function runDev(args: readonly string[], app: readonly string[]): Promise<
     }
     // The Vite plugin waits for this message, and disconnects to stop the cluster.
     process.on('disconnect', () => cluster.stop(0))
-    process.send?.({ url: cluster.url }, (error: Error | null) => error && cluster.stop(0))
-    if (app.length > 0) await cluster.stop(await start(app, process.env))
+    process.send?.({ url }, (error: Error | null) => error && cluster.stop(0))
+    const appEnv = { ...process.env, CLOUDFLARE_ENV: project.environment }
+    if (app.length > 0) await cluster.stop(await start(app, appEnv))
   }
   await once(process, 'beforeExit')
 }

@@ -7,6 +7,7 @@ import { EXIT } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { type Paint, paintFor, printable } from '../output/terminal.ts'
+import { environmentOption } from '../project/environment.ts'
 
 export function register(program: Command): void {
   const command = program
@@ -17,9 +18,13 @@ export function register(program: Command): void {
 Checks configuration, bindings, regions, versions, clocks, file permissions, health and
 authentication, and suggests a fix for each problem. Exits with code 5 if it finds an error.`),
     )
-    .action(async () => {
+    .addOption(environmentOption('check only this Wrangler environment'))
+    .action(async ({ env }: { readonly env?: string }) => {
       const cluster = await clusterFindings(command, manifest.version)
-      const findings = [...(await projectFindings(process.cwd(), cluster)), ...cluster.findings]
+      const findings = [
+        ...(await projectFindings(process.cwd(), cluster, env)),
+        ...cluster.findings,
+      ]
       const paint = paintFor(process.stdout)
       show(command, {
         simple: () => ({

@@ -6,9 +6,9 @@ import { CommandError } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
-import { paintFor, warn } from '../output/terminal.ts'
+import { paintFor } from '../output/terminal.ts'
 import { placementEnv, warnAboutRegions } from '../placement.ts'
-import { APP_USER, serviceEntry } from '../project/binding.ts'
+import { APP_USER, DEFAULT_SERVICE } from '../project/binding.ts'
 import {
   type Addition,
   applyAdditions,
@@ -18,7 +18,15 @@ import {
   listAt,
 } from '../project/config.ts'
 import { applyAll, diffEdit, type Edit } from '../project/edit.ts'
+import {
+  type Environment,
+  environmentNames,
+  environmentOf,
+  environmentOption,
+  selectedName,
+} from '../project/environment.ts'
 import { hasExport, withExport } from '../project/module.ts'
+import { bindingConflict, serviceAdditions } from '../project/service.ts'
 import { confirm } from '../prompt.ts'
 import { usageError } from '../ranges.ts'
 
@@ -26,6 +34,7 @@ interface InitOptions {
   readonly config?: string
   readonly service?: string | true
   readonly appUser?: string
+  readonly env?: string
   readonly yes?: boolean
 }
 
@@ -41,24 +50,32 @@ export function register(program: Command): void {
 
 By default, this embeds a cluster in the Worker. With --service, it adds a service binding to a
 separate Quorate deployment instead. Changes to the wrangler configuration and the main module are
-shown for confirmation first.`),
+shown for confirmation first.
+
+It sets up the top level and every Wrangler environment, unless one is selected. Each environment
+binds to a deployment of its own, such as quorate-staging.`),
     )
-    .option('--service [name]', 'bind to a deployed Quorate Worker (default: quorate)')
+    .option('--service [name]', `bind to a deployed Quorate Worker (default: ${DEFAULT_SERVICE})`)
     .option(
       '--app-user <name>',
       `the user that the --service binding acts as (default: ${APP_USER})`,
     )
+    .addOption(environmentOption('set up only this environment, and add it if it is missing'))
     .option('-c, --config <file>', 'path to the wrangler configuration file')
     .option('-y, --yes', 'skip the confirmation prompt')
-    .action(async ({ service, appUser, config: file, yes = false }: InitOptions) => {
+    .action(async ({ service, appUser, env, config: file, yes = false }: InitOptions) => {
       if (appUser !== undefined && !service) throw usageError('--app-user requires --service')
       const config = findConfig(process.cwd(), file)
       const { clusterName } = globalsOf(command)
-      const name = service === true ? 'quorate' : service
-      const edits = name
-        ? serviceBindingEdits(config, serviceEntry(name, appUser, clusterName), appUser)
-        : embeddedEdits(config)
-      if (!name) warnAboutRegions(configuredRegions(placementEnv(config.data.vars)))
+      const selected = selectedName(process.cwd(), env)
+      const names = selected === undefined ? environmentNames(config) : [selected]
+      const options = { service, appUser, clusterName, isExact: selected !== undefined }
+      const edits = configEdits(config, names, (current, environment) =>
+        service
+          ? serviceAdditions(current, environment, options)
+          : embeddedAdditions(current, environment),
+      )
+      if (!service) edits.push(...embeddedEdits(config, names))
       const changed = edits.map((edit) => relative('', edit.file))
       if (edits.length > 0) {
         const paint = paintFor(process.stderr)
@@ -75,11 +92,11 @@ shown for confirmation first.`),
         simple: () =>
           changed.length === 0
             ? 'Quorate is already set up. Nothing was changed.\n'
-            : `Changed: ${changed.join(', ')}\n${environmentsNote(config)}\n${service ? NEXT_SERVICE : NEXT_EMBEDDED}`,
+            : `Changed: ${changed.join(', ')}\n\n${service ? NEXT_SERVICE : NEXT_EMBEDDED}`,
         json: () => ({ changed }),
       })
     })
-  example(command, 'quorate init', 'quorate init --service quorate --yes')
+  example(command, 'quorate init', 'quorate init --service --env staging --yes')
 }
 
 const NEXT_EMBEDDED = `Next, install quorate and @quorate/client. They are not on npm yet, so pack them
@@ -121,57 +138,29 @@ The binding acts as the cluster user in props.user. To check that user:
   quorate --endpoints <url> --user root doctor
 `
 
-/**
- * Returns a reminder that wrangler environments do not inherit top-level bindings, if the
- * configuration has any environments.
- */
-function environmentsNote({ data }: Config): string {
-  const names = Object.keys((data.env ?? {}) as object).map((name) => `env.${name}`)
-  return names.length === 0
-    ? ''
-    : `Environments do not inherit bindings. Add the same binding to: ${names.join(', ')}\n`
-}
-
-function configEdits(config: Config, additions: readonly Addition[]): Edit[] {
-  const { file, text: before } = config
-  return additions.length === 0 ? [] : [{ file, before, after: applyAdditions(config, additions) }]
-}
-
-/** Returns the edits that add a service binding. `appUser` is the value of `--app-user`. */
-function serviceBindingEdits(
+/** Returns the edit that makes each environment's additions, one environment after the other. */
+function configEdits(
   config: Config,
-  entry: ReturnType<typeof serviceEntry>,
-  appUser?: string,
+  names: readonly string[],
+  additionsOf: (config: Config, environment: Environment) => Addition[],
 ): Edit[] {
-  const existing = listAt(config.data, ['services']).find(
-    ({ binding }) => binding === entry.binding,
+  const { file, text: after } = names.reduce(
+    (current, name) => applyAdditions(current, additionsOf(current, environmentOf(current, name))),
+    config,
   )
-  if (
-    existing !== undefined &&
-    (existing.service !== entry.service || existing.entrypoint !== entry.entrypoint)
-  )
-    throw bindingConflict(config, entry.binding)
-  if (existing === undefined) return configEdits(config, [{ path: ['services'], entry }])
-  const { user } = (existing.props ?? {}) as { readonly user?: unknown }
-  if (appUser !== undefined && user !== appUser)
-    throw new CommandError(
-      `The binding ${entry.binding} already exists, and does not act as the user ${appUser}.`,
-      undefined,
-      `Set props.user = "${appUser}" in ${relative('', config.file)}.`,
-    )
-  if (!user)
-    warn(
-      `The binding ${entry.binding} has no props.user, which a deployment with a password needs. Add props.user = "${entry.props.user}" to it.\n`,
-    )
-  return []
+  return after === config.text ? [] : [{ file, before: config.text, after }]
 }
 
-/**
- * Returns the edits that embed a cluster in the Worker. The members then run as the Worker's own
- * Durable Objects.
- */
-function embeddedEdits(config: Config): Edit[] {
-  const { data, file } = config
+/** Returns the edits to the environments' main modules, and warns about their regions. */
+function embeddedEdits(config: Config, names: readonly string[]): Edit[] {
+  const settings = names.map((name) => environmentOf(config, name).data)
+  for (const { vars } of settings) warnAboutRegions(configuredRegions(placementEnv(vars)))
+  const modules = new Set(settings.map(({ main }) => main))
+  return [...modules].flatMap((main) => mainModule(main, config.file))
+}
+
+/** Returns the settings that make the members run as the Worker's own Durable Objects. */
+function embeddedAdditions(config: Config, { data, pathOf }: Environment): Addition[] {
   const bindings = ['durable_objects', 'bindings']
   const existing = listAt(data, bindings).find(({ name }) => name === MEMBERS)
   if (
@@ -182,10 +171,12 @@ function embeddedEdits(config: Config): Edit[] {
   const entry = { name: MEMBERS, class_name: CLASS }
   const additions = [
     ...(existing === undefined ? [{ path: bindings, entry }] : []),
-    ...storage(config),
+    ...storage(data),
     ...(lacksRequestSignal(data) ? [SIGNAL] : []),
   ]
-  return [...configEdits(config, additions), ...mainModule(data.main, file)]
+  return additions.map(({ path: [setting = '', ...rest], ...addition }) => {
+    return { ...addition, path: [...pathOf(setting), ...rest] }
+  })
 }
 
 /**
@@ -197,7 +188,7 @@ const SIGNAL: Addition = { path: ['compatibility_flags'], entry: 'enable_request
  * Declares the Durable Object class. Uses `exports` if the configuration already has that section,
  * and adds a migration otherwise.
  */
-function storage({ data }: Config): Addition[] {
+function storage(data: Config['data']): Addition[] {
   if (typeof data.exports === 'object' && data.exports !== null) {
     const entry = { type: 'durable-object', storage: 'sqlite' }
     return CLASS in data.exports ? [] : [{ path: ['exports', CLASS], isTable: true, entry }]
@@ -227,12 +218,4 @@ function mainModule(main: unknown, config: string): Edit[] {
   return hasExport(before, CLASS)
     ? []
     : [{ file, before, after: withExport(before, CLASS, 'quorate') }]
-}
-
-function bindingConflict({ file }: Config, name: string): CommandError {
-  return new CommandError(
-    `${relative('', file)} already has a different binding named ${name}`,
-    undefined,
-    'Rename that binding in the configuration and in your code, then try again.',
-  )
 }

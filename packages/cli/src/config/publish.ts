@@ -33,9 +33,7 @@ export async function publish(
   { json, validate }: LoadedSchema,
   { dryRun, message }: { readonly dryRun?: boolean; readonly message?: string },
 ): Promise<string[] | null> {
-  const schema = parseSchema(json)
-  if (schema instanceof SchemaError)
-    throw new CommandError(`invalid schema: ${schema.message}`, EXIT.badInput)
+  const schema = validSchema(json)
   const key = Buffer.from(SCHEMA_KEY_PREFIX + prefix)
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const config = await readConfig(client, prefix)
@@ -54,6 +52,18 @@ export async function publish(
     return describeChanges(prefix, published.revision > 0n ? config.schema : undefined, schema)
   }
   throw new CommandError(`Nothing was published, because the keys under ${prefix} keep changing.`)
+}
+
+/** Returns a configuration as it will be once this schema is published. */
+export function withSchema(config: StoredConfig, { json }: LoadedSchema): StoredConfig {
+  return { ...config, schema: validSchema(json), published: { ...config.published, json } }
+}
+
+function validSchema(json: Uint8Array): PrefixSchema {
+  const schema = parseSchema(json)
+  if (schema instanceof SchemaError)
+    throw new CommandError(`invalid schema: ${schema.message}`, EXIT.badInput)
+  return schema
 }
 
 /** Throws if the app could not read the stored values. Otherwise, returns warnings. */

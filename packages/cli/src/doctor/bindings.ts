@@ -8,7 +8,7 @@ import { AuthStatus, RoleGet, UserGet } from '@quorate/client/rpc'
 import { DEFAULT_CLUSTER, isName } from '../../../../src/cluster/names.ts'
 import { clientTo, endpointUrls } from '../connect.ts'
 import type { Globals } from '../globals.ts'
-import { APP_USER, ENTRYPOINT } from '../project/binding.ts'
+import { APP_USER, DEFAULT_SERVICE, ENTRYPOINT } from '../project/binding.ts'
 import { type Config, listAt } from '../project/config.ts'
 import { hasReason } from '../reason.ts'
 import { type Finding, failure, warning } from './finding.ts'
@@ -16,10 +16,7 @@ import { type Finding, failure, warning } from './finding.ts'
 const PROPS = ['user', 'cluster', 'prefix']
 
 interface Binding {
-  /**
-   * The binding's name in messages, such as `the binding QUORATE`. It includes the environment, if
-   * there is one.
-   */
+  /** The binding's name in messages, such as `the binding QUORATE`. */
   readonly title: string
   readonly service: unknown
   readonly entrypoint: unknown
@@ -36,19 +33,13 @@ export interface Deployment {
   readonly needsUser: boolean | undefined
 }
 
-/**
- * Returns the Quorate bindings from the top level of the configuration and from every environment.
- */
+/** Returns the bindings in an environment's settings that are meant for Quorate. */
 export function bindingsIn(data: Config['data']): Binding[] {
-  const environments = Object.keys(data.env ?? {}).map((name) => ['env', name])
-  return [[], ...environments].flatMap((path) =>
-    listAt(data, [...path, 'services'])
-      .filter(({ service, entrypoint }) => service === 'quorate' || entrypoint === ENTRYPOINT)
-      .map(({ binding, service, entrypoint, props = {} }) => {
-        const title = `the binding ${binding}${path.length > 0 ? ` of ${path.join('.')}` : ''}`
-        return { title, service, entrypoint, props }
-      }),
-  )
+  return listAt(data, ['services'])
+    .filter(({ service, entrypoint }) => entrypoint === ENTRYPOINT || service === DEFAULT_SERVICE)
+    .map(({ binding, service, entrypoint, props = {} }) => {
+      return { title: `the binding ${binding}`, service, entrypoint, props }
+    })
 }
 
 /** Returns the errors in a binding that can be found without calling the cluster. */

@@ -13,6 +13,7 @@ import {
 } from '../../../../src/cluster/regions.ts'
 import { parseReplica } from '../../../../src/cluster/replicas.ts'
 import { placementEnv } from '../placement.ts'
+import { hasMembers } from '../project/binding.ts'
 import {
   type Config,
   configFile,
@@ -20,6 +21,13 @@ import {
   lacksRequestSignal,
   listAt,
 } from '../project/config.ts'
+import {
+  type Environment,
+  environmentNames,
+  environmentOf,
+  findEnvironment,
+  selectedName,
+} from '../project/environment.ts'
 import { defaultDataDir } from '../project/local.ts'
 import { bindingFindings, bindingsIn, type Deployment, userFindings } from './bindings.ts'
 import { type Finding, failure, faultToleranceFindings, passed, warning } from './finding.ts'
@@ -31,13 +39,21 @@ const KEEP_ALIVE_DATE = '2026-10-01'
 
 /**
  * Checks the project in `dir`. If `deployment` is set, also checks that it accepts the user of each
- * service binding.
+ * service binding. It checks every environment, unless `env` or CLOUDFLARE_ENV selects one.
  */
-export async function projectFindings(dir: string, deployment?: Deployment): Promise<Finding[]> {
-  return [...(await configFindings(dir, deployment)), ...dataFindings(dir)]
+export async function projectFindings(
+  dir: string,
+  deployment?: Deployment,
+  env?: string,
+): Promise<Finding[]> {
+  return [...(await configFindings(dir, deployment, selectedName(dir, env))), ...dataFindings(dir)]
 }
 
-async function configFindings(dir: string, deployment?: Deployment): Promise<Finding[]> {
+async function configFindings(
+  dir: string,
+  deployment?: Deployment,
+  selected?: string,
+): Promise<Finding[]> {
   // A folder without a Worker has nothing to report.
   if (configFile(dir) === undefined) return []
   let config: Config
@@ -46,37 +62,61 @@ async function configFindings(dir: string, deployment?: Deployment): Promise<Fin
   } catch (error) {
     return [failure((error as Error).message, 'Fix the file. wrangler cannot read it either.')]
   }
-  const { data } = config
-  const name = relative(dir, config.file)
-  const isMember = listAt(data, ['durable_objects', 'bindings']).some(
-    ({ class_name: className }) => className === 'QuorateMember',
-  )
-  const findings = secretFindings(data)
-  const bindings = bindingsIn(data)
-  for (const binding of bindings) {
+  const all = environmentNames(config).map((name) => environmentOf(config, name))
+  const findings: Finding[] = []
+  const file = relative(dir, config.file)
+  const titleOf = ({ name }: Environment) => (name === '' ? file : `${file}: env.${name}`)
+  const only = selected ? findEnvironment(config, selected) : undefined
+  for (const environment of only ? [only] : all)
+    for (const item of [
+      ...missingFindings(environment, all),
+      ...(await environmentFindings(environment, deployment)),
+    ])
+      findings.push({ ...item, message: `${titleOf(environment)}: ${item.message}` })
+  if (findings.length > 0) return findings
+  return [passed(`${only ? titleOf(only) : file} is configured correctly`)]
+}
+
+/** Reports the bindings that an environment lacks. `all` starts with the top level. */
+function missingFindings({ name, data }: Environment, all: readonly Environment[]): Finding[] {
+  const titlesIn = (settings: Config['data']) => [
+    ...bindingsIn(settings).map(({ title }) => title),
+    ...(hasMembers(settings) ? ['the binding MEMBERS'] : []),
+  ]
+  const model = all.find((other) => titlesIn(other.data).length > 0)
+  if (model === undefined) {
+    const advice = 'Run "quorate init" to add an embedded cluster or a service binding.'
+    return [warning('the Worker does not use Quorate', advice)]
+  }
+  const own = titlesIn(data)
+  // One environment may embed a cluster while another binds to a deployment.
+  if (own.length > 0 && hasMembers(data) !== hasMembers(model.data)) return []
+  const init = `quorate init${hasMembers(model.data) ? '' : ' --service'} --env ${name || '""'}`
+  // Many projects never deploy the top level.
+  const report = name === '' ? warning : failure
+  return titlesIn(model.data)
+    .filter((title) => !own.includes(title))
+    .map((title) =>
+      report(`${title} is missing`, `Environments do not share bindings. Run: ${init}`),
+    )
+}
+
+async function environmentFindings({ name, data }: Environment, deployment?: Deployment) {
+  const findings = secretFindings(data, `npx wrangler secret put${name && ` --env ${name}`}`)
+  for (const binding of bindingsIn(data)) {
     const errors = bindingFindings(binding)
     findings.push(...errors)
     if (errors.length === 0 && deployment)
       findings.push(...(await userFindings(binding, deployment)))
   }
-  if (isMember) findings.push(...memberFindings(data))
-  if (!isMember && bindings.length === 0)
-    findings.push(
-      warning(
-        'the Worker does not use Quorate',
-        'Run "quorate init" to add an embedded cluster or a service binding.',
-      ),
-    )
-  return findings.length === 0
-    ? [passed(`${name} is configured correctly`)]
-    : findings.map((item) => ({ ...item, message: `${name}: ${item.message}` }))
+  return hasMembers(data) ? [...findings, ...memberFindings(data)] : findings
 }
 
 function varsOf(data: Config['data']): Readonly<Record<string, unknown>> {
   return (data.vars ?? {}) as Readonly<Record<string, unknown>>
 }
 
-function secretFindings(data: Config['data']): Finding[] {
+function secretFindings(data: Config['data'], putSecret: string): Finding[] {
   const vars = varsOf(data)
   const secrets = Object.keys(vars).filter((name) =>
     /^QUORATE_(ROOT_PASSWORD|JWT_KEY(_2)?)$/.test(name),
@@ -85,14 +125,14 @@ function secretFindings(data: Config['data']): Finding[] {
     ...secrets.map((name) =>
       failure(
         `${name} is in [vars], where anyone who can read the file can see it`,
-        `Remove it and set a new value as a secret: npx wrangler secret put ${name}`,
+        `Remove it and set a new value as a secret: ${putSecret} ${name}`,
       ),
     ),
-    ...(vars.QUORATE_OPEN === 'true' ? [openFinding(data)] : []),
+    ...(vars.QUORATE_OPEN === 'true' ? [openFinding(data, putSecret)] : []),
   ]
 }
 
-function openFinding(data: Config['data']): Finding {
+function openFinding(data: Config['data'], putSecret: string): Finding {
   const hasDomain = data.route !== undefined || data.routes !== undefined
   return hasDomain && data.workers_dev === true
     ? failure(
@@ -101,7 +141,7 @@ function openFinding(data: Config['data']): Finding {
       )
     : warning(
         'QUORATE_OPEN gives full access to anyone who has the URL',
-        'Use it only behind your own access control. Otherwise, run: npx wrangler secret put QUORATE_ROOT_PASSWORD',
+        `Use it only behind your own access control. Otherwise, run: ${putSecret} QUORATE_ROOT_PASSWORD`,
       )
 }
 

@@ -81,12 +81,12 @@ export function lacksRequestSignal(data: Table): boolean {
 }
 
 /**
- * Returns the file's text with the additions. Comments, formatting and other settings are
+ * Returns the configuration with the additions. Comments, formatting and other settings are
  * preserved.
  */
-export function applyAdditions({ file, text }: Config, additions: readonly Addition[]): string {
+export function applyAdditions({ file, text }: Config, additions: readonly Addition[]): Config {
   const add = file.endsWith('.toml') ? addToTOML : addToJSON
-  return additions.reduce((before, addition) => {
+  const edited = additions.reduce((before, addition) => {
     const expected = withEntry(parseConfig(file, before), addition)
     const after = add(before, addition).find((candidate) =>
       isDeepStrictEqual(tryParseConfig(file, candidate), expected),
@@ -99,19 +99,7 @@ export function applyAdditions({ file, text }: Config, additions: readonly Addit
       )
     return after
   }, text)
-}
-
-/** A new list entry to paste, in the format of the project in `dir`, or else as JSONC. */
-export function snippetFor(
-  dir: string,
-  addition: Addition,
-): { readonly file: string; readonly text: string } {
-  const file = NAMES.find((name) => existsSync(join(dir, name))) ?? 'wrangler.jsonc'
-  if (file.endsWith('.toml')) return { file, text: tomlBlock(addition) }
-  return {
-    file,
-    text: `"${addition.path.join('.')}": ${JSON.stringify([addition.entry], null, 2)}`,
-  }
+  return { file, text: edited, data: parseConfig(file, edited) }
 }
 
 function tryParseConfig(file: string, text: string): Table | undefined {

@@ -1,8 +1,11 @@
-/** The local cluster's defaults for the project in the working directory. */
+/** The defaults that `quorate dev` and `quorate deploy` take from the working directory's project. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { ENTRYPOINT } from './binding.ts'
-import { configFile, findConfig, listAt } from './config.ts'
+import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
+import { warn } from '../output/terminal.ts'
+import { bindingsOf, DEFAULT_SERVICE, hasMembers } from './binding.ts'
+import { configFile, findConfig } from './config.ts'
+import { environmentNames, findEnvironment, selectedName, workerName } from './environment.ts'
 
 /** Returns a folder in Wrangler's state directory, unless `.quorate` already holds a cluster. */
 export function defaultDataDir(project = '.'): string {
@@ -11,17 +14,47 @@ export function defaultDataDir(project = '.'): string {
   return isWranglerState ? '.wrangler/state/quorate' : '.quorate'
 }
 
-/** Returns the name of the service that the project's Quorate binding refers to, if it has one. */
-export function boundService(): string | undefined {
-  if (configFile('.') === undefined) return undefined
-  const services = listAt(findConfig('.').data, ['services'])
-  const service = services.find((entry) => entry?.entrypoint === ENTRYPOINT)?.service
-  return typeof service === 'string' ? service : undefined
+/**
+ * Returns how the project uses Quorate in the selected environment. `flag` is the value of `--env`,
+ * and `app` is the command that runs the app.
+ */
+export function projectSetup(flag?: string, app: readonly string[] = []) {
+  const config = configFile('.') === undefined ? undefined : findConfig('.')
+  const names = config ? environmentNames(config) : []
+  // Other programs have these flags too, so ignore a value that is not an environment's name.
+  const fromApp = app
+    .map((word, i) =>
+      /^(--env|-e)$/.test(word) ? app[i + 1] : /^(?:--env|-e)=(.*)/.exec(word)?.[1],
+    )
+    .findLast((name) => name !== undefined && names.includes(name))
+  const environment = selectedName('.', fromApp ?? flag)
+  const { name, data = {} } = config ? findEnvironment(config, environment) : {}
+  const [{ service, props } = {}] = bindingsOf(data)
+  return {
+    environment,
+    /** Whether the file defines the selected environment. If not, the top level applies. */
+    isDefined: name === (environment ?? ''),
+    service: typeof service === 'string' ? service : undefined,
+    cluster: String(Object(props).cluster ?? DEFAULT_CLUSTER),
+    embedsCluster: service === undefined && hasMembers(data),
+  }
 }
 
-/** Reports whether the project has an embedded cluster and no service binding to Quorate. */
-export function embedsCluster(): boolean {
-  if (configFile('.') === undefined || boundService() !== undefined) return false
-  const objects = listAt(findConfig('.').data, ['durable_objects', 'bindings'])
-  return objects.some((entry) => entry?.class_name === 'QuorateMember')
+/** Returns the Worker that `quorate deploy` creates or updates. */
+export function deploymentOf({ name, env }: { readonly name?: string; readonly env?: string }) {
+  if (name !== undefined) return { name, environment: selectedName('.', env) ?? '' }
+  const { environment = '', isDefined, service } = projectSetup(env)
+  // The top level's binding may be production's, so another environment never falls back to it.
+  return { name: (isDefined && service) || workerName(DEFAULT_SERVICE, environment), environment }
+}
+
+/** Returns the URL of the cluster that a binding names. Creates it if it does not exist yet. */
+export async function boundClusterUrl(base: string, cluster: string): Promise<string> {
+  if (cluster === DEFAULT_CLUSTER) return base
+  const url = `${base}/clusters/${encodeURIComponent(cluster)}`
+  const response = await fetch(url, { method: 'POST' }).catch(() => undefined)
+  const text = (await response?.text()) ?? 'no response'
+  const exists = response?.ok || response?.status === 409
+  warn(exists ? `The app's cluster: ${url}/ui\n` : `Cannot create ${url}: ${text}\n`)
+  return url
 }

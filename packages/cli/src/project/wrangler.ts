@@ -29,6 +29,9 @@ interface Result {
   readonly reports: readonly Report[]
 }
 
+/** These are meant for the app. They would make wrangler deploy Quorate under another name. */
+const APP_VARIABLES = { CLOUDFLARE_ENV: undefined, WRANGLER_CI_OVERRIDE_NAME: undefined }
+
 export class WranglerError extends CommandError {
   /** The error code of the Cloudflare API, if wrangler reported one. */
   readonly apiCode: unknown
@@ -70,7 +73,7 @@ async function spawnWrangler(
   const PATH = [process.env.PATH, localBin].join(delimiter)
   const child = spawn('wrangler', [...args], {
     cwd: folder,
-    env: { ...process.env, PATH, WRANGLER_OUTPUT_FILE_PATH: outputFile },
+    env: { ...process.env, ...APP_VARIABLES, PATH, WRANGLER_OUTPUT_FILE_PATH: outputFile },
     // Send wrangler's output to stderr, because stdout is reserved for the command's result.
     stdio: [input === undefined ? 'inherit' : 'pipe', capture ? 'pipe' : 2, 'inherit'],
     shell: process.platform === 'win32',

@@ -95,12 +95,21 @@ test('the first deploy creates the Worker, a password, and the user that init bi
   expect(out).toContain(`quorate login ${url} --profile `)
   expect(out).toContain(`\n  ${password}\n`)
   expect(out).toContain(`quorate --user root verify ${url}\n`)
-  expect(out).toContain('props = { user = "app" }')
+  expect(out).toContain('quorate init --service quorate --app-user app\n')
   expect(JSON.parse((await asRoot('role get app -w json')).out).perm).toEqual([
     { permType: 2, key: 'AA==', range_end: 'AA==' },
   ])
   await quorate('init', '--service', '--yes')
   expect((await asRoot('doctor')).out).toContain('✓ wrangler.toml is configured correctly')
+})
+
+test("the app's Wrangler variables select the Worker, but do not reach wrangler", async () => {
+  const { quorate } = await setUp(deployed(SECRET))
+  vi.stubEnv('CLOUDFLARE_ENV', 'staging')
+  vi.stubEnv('WRANGLER_CI_OVERRIDE_NAME', 'app')
+  const { out, err } = await quorate('deploy')
+  expect(out, err).toContain('The Worker quorate-staging is deployed')
+  expect(out).toContain('quorate init --service quorate-staging --env staging')
 })
 
 test('--replicas adds and removes read replicas, and keeps QUORATE_REPLICAS current', async () => {
@@ -162,7 +171,7 @@ test('a later deploy keeps bindings, variables, secrets, limits and workers.dev'
   const { account, quorate } = await setUp(before)
   const { out } = await quorate('--password', 'another password', 'deploy')
   expect(account()).toEqual({ ...before, versions: [version, version], live: [1] })
-  expect(out).toContain('"user": "app"')
+  expect(out).toContain('--app-user app')
 
   expect((await quorate('deploy', '--regions', 'weur')).code).toBe(128)
   await quorate('deploy', '--regions', 'weur,enam,apac')

@@ -26,12 +26,17 @@ export default z.object({ ${shape} })`
 function createProject() {
   const cwd = temporaryDir(onTestFinished)
   const props = { user: 'app', prefix: 'app/' }
+  const staging = {
+    ...{ binding: 'QUORATE', service: 'store-staging', entrypoint: 'QuorateBinding' },
+    props: { ...props, cluster: 'named' },
+  }
   const config = {
     name: 'app',
     main: 'index.js',
     compatibility_date: '2026-09-30',
     alias: { '@quorate/client': join(root, 'packages/client/src/index.ts') },
     services: [{ binding: 'QUORATE', service: 'store', entrypoint: 'QuorateBinding', props }],
+    env: { staging: { services: [staging] } },
   }
   writeFileSync(join(cwd, 'wrangler.json'), JSON.stringify(config))
   writeFileSync(join(cwd, 'index.js'), APP)
@@ -57,7 +62,7 @@ function createProject() {
 const node = (args: readonly string[], project: object) =>
   promisify(execFile)('node', args, { ...project, encoding: 'utf8', timeout: 240_000 })
 
-test('an app reads seeded data through its binding, also after losing a region', async () => {
+test("an app reads seeded data through its environment's binding, also after losing a region", async () => {
   const project = createProject()
   const wrangler = join(root, 'node_modules/wrangler/bin/wrangler.js')
   const app = ['node', wrangler, 'dev', '--ip', '127.0.0.1', '--port', '0', '--inspector-port', '0']
@@ -71,7 +76,7 @@ test('an app reads seeded data through its binding, also after losing a region',
     '--schema',
     'app/=src/config.ts',
     '--',
-    ...app,
+    ...[...app, '--env', 'staging'],
   ]
   const child = spawn('node', args, { ...project, stdio: ['ignore', 'pipe', 'ignore'] })
   onTestFinished(() => void child.kill())
@@ -92,11 +97,11 @@ test('an app reads seeded data through its binding, also after losing a region',
   expect((await node([CLI, 'fault', 'kill', 'wnam'], project)).stdout).toMatch(/m1 +wnam +killed/)
   await expect.poll(read, { timeout: 120_000 }).toBe('hello denied')
 
-  const second = [CLI, 'dev', '--port', '0', '--data-dir', 'second', '--', 'true']
-  const stderr = expect.stringContaining('.wrangler/state/quorate already serves "store"')
+  const second = [CLI, 'dev', '--port', '0', '--data-dir', 'second', '-e', 'staging', '--', 'true']
+  const stderr = expect.stringContaining('.wrangler/state/quorate already serves "store-staging"')
   await expect(node(second, project)).rejects.toMatchObject({ code: 1, stderr })
 
-  const entry = join(project.cwd, 'registry/store')
+  const entry = join(project.cwd, 'registry/store-staging')
   expect(existsSync(entry)).toBe(true)
   expect(existsSync(join(project.cwd, '.wrangler/state/quorate/quorate.json'))).toBe(true)
   child.kill()

@@ -39,6 +39,8 @@ function upload(variables: [string, unknown][], others: Binding[] = [], limits?:
   return account.versions.push({ bindings, ...(limits && { script_runtime: { limits } }) }) - 1
 }
 
+// wrangler would choose another Worker's name for some commands.
+if (process.env.CLOUDFLARE_ENV || process.env.WRANGLER_CI_OVERRIDE_NAME) process.exit(1)
 const code = account.failure ?? (account.live.length === 0 && command !== 'deploy' ? 10007 : 0)
 if (code !== 0) {
   report({ type: 'command-failed', code })

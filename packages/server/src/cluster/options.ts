@@ -112,6 +112,8 @@ Your app:
                                  Quorate binding in the Wrangler configuration, if there is one
 
 Only for quorate dev:
+  -e, --env NAME                 Serve the binding of this Wrangler environment (default: the
+                                 --env of the command) [CLOUDFLARE_ENV]
   --no-service                   Do not serve service bindings
   --schema PREFIX=FILE           Publish this schema on start and on change (repeatable)
   --seed FILE                    Import this file if no key has ever been written
