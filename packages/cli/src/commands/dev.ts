@@ -34,7 +34,7 @@ export function register(program: Command): void {
     .addOption(environmentOption('Wrangler environment whose binding to serve'))
     .argument('[options...]')
     .addHelpText('after', '\nRun "quorate dev --help" to list the options.')
-    .action(({ env }: { readonly env?: string }) => {
+    .action((_, { env }: { readonly env?: string }) => {
       // Commander drops the "--" if no unknown option precedes it.
       const end = process.argv.indexOf('--')
       const app = end < 0 ? [] : process.argv.slice(end + 1)
