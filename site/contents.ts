@@ -23,6 +23,7 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
       'docs/guides/local-development.md',
       'docs/guides/dashboard.md',
       'docs/guides/deploying.md',
+      'docs/guides/environments.md',
       'docs/guides/production.md',
       'docs/guides/self-hosting.md',
       'docs/guides/kubernetes.md',

@@ -1,0 +1,172 @@
+/**
+ * Follows docs/guides/environments.md with two deployments that have a root password. The commands
+ * come from its code blocks and its workflow. Only Wrangler and GitHub are replaced.
+ */
+import { execFile } from 'node:child_process'
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import { connect } from '@quorate/client'
+import { expect, onTestFinished, test } from 'vitest'
+import { parse } from 'yaml'
+import { z } from 'zod'
+import {
+  COMPILE_CACHE,
+  root,
+  start,
+  temporaryDir,
+  waitForUrl,
+} from '../../../../test/harness/processes.ts'
+import { LONG } from '../../../../test/harness/seed.ts'
+
+type Variables = Readonly<Record<string, string | undefined>>
+
+const guide = readFileSync(join(root, 'docs/guides/environments.md'), 'utf8')
+const blocksOf = (language: string) =>
+  [...guide.matchAll(new RegExp(`\`\`\`${language}\n(.*?)\n\`\`\``, 'gs'))].map(([, c = '']) => c)
+const [setUp = '', logIn = '', pull = '', byHand = '', addCi = '', addReview = '', rollout = ''] =
+  blocksOf('sh')
+const { jobs } = parse(blocksOf('yaml')[0] ?? '')
+
+/** Defines `npx`. Every prompt for a password gets $TYPED. */
+const NPX = `npx() {
+  if [ $1 = wrangler ]; then return; fi
+  shift
+  printf '%s\\n' "$TYPED" "$TYPED" > "$HOME/typed.$$"
+  '${process.execPath}' '${join(root, 'packages/cli/bin/quorate.js')}' "$@" < "$HOME/typed.$$"
+}
+`
+
+async function startEnvironment(dir: string, name: string) {
+  const [account, password] = [join(dir, name), `${name}-root-password`]
+  mkdirSync(account)
+  writeFileSync(join(account, 'account.json'), '{"versions":[],"live":[]}')
+  const args = ['--port', '0', '--members', '1', '--data-dir', join(account, 'data')]
+  const env = { QUORATE_ROOT_PASSWORD: password }
+  const url = await waitForUrl(start(args, { direct: true, env }))
+  const q = connect({ url, username: 'root', password, session: false, timeout: 60_000 })
+  return { name, account, password, url, q }
+}
+
+function createApp(dir: string) {
+  const cwd = join(dir, 'app')
+  for (const name of ['common', 'binding'])
+    cpSync(join(root, 'packages/cli/template', name), cwd, { recursive: true })
+  symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'))
+  const fake = join(import.meta.dirname, 'fake-wrangler.ts')
+  const wrangler = `#!/bin/sh\nexec '${process.execPath}' '${fake}' "$@"\n`
+  writeFileSync(join(dir, 'wrangler'), wrangler, { mode: 0o700 })
+  const PATH = [dir, process.env.PATH].join(delimiter)
+  const base = { ...COMPILE_CACHE, PATH, HOME: dir, QUORATE_COMMAND_TIMEOUT: '1m' }
+  const attempt = (script: string, variables: Variables = {}) =>
+    new Promise<{ code: unknown; output: string }>((resolve) => {
+      const options = { cwd, env: { ...base, ...variables } }
+      execFile('bash', ['-ec', NPX + script], options, (error, out, err) =>
+        resolve({ code: error?.code ?? 0, output: out + err }),
+      )
+    })
+  const sh = async (script: string, variables?: Variables) => {
+    const { code, output } = await attempt(script, variables)
+    expect(code, `${script}\n${output}`).toBe(0)
+    return output
+  }
+  return { cwd, attempt, sh }
+}
+
+test('a change goes from a pull request to production, as the restricted users', async () => {
+  const dir = temporaryDir(onTestFinished)
+  const both = await Promise.all([
+    startEnvironment(dir, 'staging'),
+    startEnvironment(dir, 'production'),
+  ])
+  const [staging, production] = both
+  const { cwd, attempt, sh } = createApp(dir)
+  const writeValues = (values: object) =>
+    writeFileSync(join(cwd, 'shop.json'), JSON.stringify(values))
+
+  for (const { name, account, password, url } of both) {
+    const lines = `${setUp}\n${logIn}`.split('\n').filter((line) => line.includes(name))
+    const script = lines.join('\n').replace(`https://<${name}>`, url).replace('init', 'init --yes')
+    const variables = { ACCOUNT: account, URL: url, QUORATE_PASSWORD: password }
+    const output = await sh(`${script}\nnpx quorate cache-lifetime 1s --profile ${name}`, variables)
+    expect(output).toContain(`The Worker ${name === 'staging' ? 'quorate-staging' : 'quorate'} is`)
+    expect(output).toContain(`env.${name} is configured correctly`)
+  }
+  await production.q.put('shop/discount', '20')
+  await sh(pull)
+  const [publish, diff = '', push = ''] = byHand.split('\n')
+  const { code, output } = await attempt(`${publish}\n${diff}`)
+  expect(code).toBe(1)
+  await sh(push.replace('<id>', /--reviewed (\w+)/.exec(output)?.[1] ?? ''))
+  expect(await staging.q.get('shop/discount').text()).toBe('20')
+  await Promise.all([
+    sh(addCi, { TYPED: 'ci-password' }),
+    sh(addReview, { TYPED: 'review-password' }),
+  ])
+
+  const GITHUB_OUTPUT = join(dir, 'github-output')
+  /** Runs the last step of a job, or another script with its variables. */
+  const runJob = (name: string, script?: string) => {
+    const { environment, steps } = jobs[name]
+    const context: Variables = {
+      'vars.QUORATE_URL': (environment === 'staging' ? staging : production).url,
+      'secrets.QUORATE_LOGIN': environment ? 'ci:ci-password' : 'review:review-password',
+      'secrets.CLOUDFLARE_API_TOKEN': '',
+      'needs.review.outputs.id': /id=(\w+)\n$/.exec(readFileSync(GITHUB_OUTPUT, 'utf8'))?.[1],
+    }
+    const { env, run } = steps.at(-1)
+    const variables = Object.entries<string>(env).map(([key, text]) => [
+      key,
+      context[text.slice(4, -3)] ?? expect.fail(text),
+    ])
+    const github = { GITHUB_OUTPUT, GITHUB_SHA: 'abc123', XDG_CONFIG_HOME: join(dir, 'runner') }
+    return attempt(script ?? run, { ...Object.fromEntries(variables), ...github })
+  }
+  const result = (code: number, text: string) => ({ code, output: expect.stringContaining(text) })
+  writeFileSync(GITHUB_OUTPUT, '')
+
+  // One pull request adds a field and sets it.
+  const schema = join(cwd, 'src/config.ts')
+  const field = '  limit: z.int().default(1),\n'
+  writeFileSync(schema, readFileSync(schema, 'utf8').replace('  sale:', `${field}$&`))
+  writeValues({ discount: 30, limit: 'five' })
+  expect(await runJob('review')).toMatchObject(result(3, 'shop/limit'))
+  writeValues({ discount: 30, limit: 5 })
+  expect(await runJob('review')).toMatchObject(result(0, '-20\n+30'))
+  expect(await runJob('staging')).toMatchObject(result(0, 'Saved as revision'))
+  expect(await runJob('production')).toMatchObject(result(0, 'Saved as revision'))
+  for (const { q } of both) {
+    const config = q.config('shop/', z.looseObject({}))
+    expect(await config.get()).toEqual({ discount: 30, limit: 5 })
+    const { revisions } = await config.history({ limit: 1 })
+    expect(revisions).toMatchObject([{ user: 'ci', message: 'abc123' }])
+  }
+
+  // Someone changes production after the review.
+  writeValues({ discount: 40, limit: 5 })
+  expect(await runJob('review')).toMatchObject(result(0, '+40'))
+  await production.q.put('shop/discount', '0')
+  for (const script of [undefined, rollout])
+    expect(await runJob('production', script)).toMatchObject(result(1, 'changed since the diff'))
+  expect(await production.q.get('shop/discount').text()).toBe('0')
+
+  for (const [username = '', key = ''] of [
+    ['review', 'shop/sale'],
+    ['review', '_quorate/schemas/shop/'],
+    ['ci', 'other'],
+    ['ci', '_quorate/schemas/other/'],
+  ]) {
+    const login = { username, password: `${username}-password`, session: false }
+    const put = connect({ url: production.url, ...login }).put(key, 'true')
+    await expect(put).rejects.toMatchObject({ code: 'PERMISSION_DENIED' })
+  }
+
+  // Even with short stages, a rollout takes too long for every run.
+  if (!LONG) return
+  await runJob('review')
+  const config = production.q.config('shop/', z.looseObject({}))
+  const traffic = setInterval(() => void config.run(undefined, () => new Response()), 20)
+  onTestFinished(() => clearInterval(traffic))
+  const quick = `${rollout} --stages 50 --bake 1s`
+  expect(await runJob('production', quick)).toMatchObject(result(0, 'Promoted as revision'))
+  expect(await production.q.get('shop/discount').text()).toBe('40')
+}, 600_000)
