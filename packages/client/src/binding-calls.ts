@@ -2,6 +2,7 @@
 
 import { describe, QuorateError, toError } from './errors.ts'
 import { errorFromBody, parseBody } from './gateway-response.ts'
+import { isBytes } from './keys.ts'
 import { decode, encode } from './protobuf.ts'
 import { errorFromResponse, Session } from './session.ts'
 import type { Binding, CallContext, RequestLocation } from './transport.ts'
@@ -47,14 +48,16 @@ export async function callByBinding<Request, Response>(
       minRevision,
       near: near && pickLocation(near),
     })
-    if (result instanceof Response) context.onBegin?.()
-    response = result instanceof Response ? new Uint8Array(await result.arrayBuffer()) : result
+    // Not `instanceof`: Wrangler's getPlatformProxy has its own Response class.
+    const isLarge = 'arrayBuffer' in result
+    if (isLarge) context.onBegin?.()
+    response = isLarge ? new Uint8Array(await result.arrayBuffer()) : result
   } catch (cause) {
     if (/does not implement/.test(describe(cause)))
       throw new QuorateError('UNIMPLEMENTED', 'the binding needs the entrypoint QuorateBinding')
     throw toError(cause, rpc.writes ? 'unknown' : 'not done')
   }
-  if (response instanceof Uint8Array) return decode(rpc.response, response)
+  if (isBytes(response)) return decode(rpc.response, response)
   throw errorFromResponse(response)
 }
 

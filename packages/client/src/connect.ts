@@ -1,5 +1,11 @@
 /** Creates a client from its options. */
-import { BindingTransport, isBinding, scopeOfBinding } from './binding.ts'
+import {
+  BindingTransport,
+  bindingRule,
+  isBinding,
+  resolveBinding,
+  scopeOfBinding,
+} from './binding.ts'
 import { Caller, type Credentials, type Scope } from './caller.ts'
 import {
   BOOLEAN,
@@ -91,15 +97,16 @@ const CONNECT_OPTIONS = object(
 const BINDING_OPTIONS = optional(
   object({ ...CLIENT, near: is('request.cf', (cf) => cf && typeof cf === 'object') }, 'prefix'),
 )
-const TARGET = is(
-  '{ url } or a binding declared in the Wrangler configuration',
-  (value) => isBinding(value) || isPlain(value),
-)
+const BINDING = bindingRule('{ url } or a binding declared in the Wrangler configuration')
 
 /**
  * Creates a client for the cluster at `url`, or for the cluster behind a service binding. It does
  * no I/O until the first call, so you can create it at module scope, even in a Worker. Throws a
  * `TypeError` if an option is invalid or unknown.
+ *
+ * If your framework has no bindings at module scope, pass a function, as in
+ * `connect(() => env.QUORATE)`. The client calls it for each call. It must always return a binding
+ * to the same cluster with the same props, because all requests share the client's caches.
  *
  * ```ts
  * const q = connect({ url: 'http://127.0.0.1:2379' })
@@ -107,21 +114,28 @@ const TARGET = is(
  * ```
  */
 export function connect(options: ConnectOptions): Client
-export function connect(binding: Binding, options?: BindingOptions): Client
+export function connect(binding: Binding | (() => Binding), options?: BindingOptions): Client
 export function connect(
-  target: ConnectOptions | Binding,
+  target: ConnectOptions | Binding | (() => Binding),
   bindingOptions: BindingOptions = {},
 ): Client {
-  TARGET(target, 'connect: the first argument')
-  if (isBinding(target)) check('connect', arguments, { binding: TARGET, options: BINDING_OPTIONS })
+  const isBound = usesBinding(target)
+  if (isBound) check('connect', arguments, { binding: () => {}, options: BINDING_OPTIONS })
   else check('connect', arguments, { options: CONNECT_OPTIONS })
-  const options: ConnectOptions = isBinding(target) ? bindingOptions : target
+  const options: ConnectOptions = isBound ? bindingOptions : target
   const { prefix = '', timeout = 15_000, heartbeat = 30_000 } = options
-  const transports = isBinding(target)
-    ? [new BindingTransport(target, heartbeat, bindingOptions.near)]
+  const transports = isBound
+    ? [new BindingTransport(() => resolveBinding(target), heartbeat, bindingOptions.near)]
     : createTransports(target, heartbeat)
-  const scope = isBinding(target) ? () => scopeOfBinding(target) : scopeOf(target)
+  const scope = isBound ? async () => scopeOfBinding(resolveBinding(target)) : scopeOf(target)
   return new Client(new Caller(transports, options, timeout, scope), new KeySpace(toBytes(prefix)))
+}
+
+/** Reports whether `target` is a binding or a function. Throws unless it is that or options. */
+function usesBinding(target: unknown): target is Binding | (() => Binding) {
+  if (isPlain(target)) return isBinding(target)
+  if (typeof target !== 'function') BINDING(target, 'connect: the first argument')
+  return true
 }
 
 function scopeOf({ url, urls, cluster, username, password, token, fetch }: ConnectOptions): Scope {

@@ -240,14 +240,7 @@ test('connect explains what is wrong with its target', async () => {
   expect(() => connect(untyped(url))).toThrow(/\{ url \} or a binding/)
   expect(() => connect(untyped({ url, user: 'a' }))).toThrow(/unknown field "user".*username/)
   for (const options of [
-    ...[
-      {},
-      () => {},
-      { url: 'localhost:2379' },
-      { url: new URL(url) },
-      { urls: url },
-      { urls: [] },
-    ],
+    ...[{}, [], { url: 'localhost:2379' }, { url: new URL(url) }, { urls: url }, { urls: [] }],
     ...[
       { url, urls: [url] },
       { url, cluster: '../a' },

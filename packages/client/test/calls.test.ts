@@ -56,6 +56,39 @@ test('does not retry a blocking call after a third of the timeout', async () => 
   expect(requestCount).toBe(1)
 })
 
+test("reads a large response whose class is not the global Response, as getPlatformProxy's", async () => {
+  const arrayBuffer = async () => encode(RangeResponse, { count: 7n }).slice().buffer
+  const binding = { call: async () => ({ arrayBuffer }), fetch: vi.fn() }
+  expect(await connect(binding).count({ prefix: '' })).toBe(7)
+})
+
+test('gets the binding from a function on each call, and does not retry if that fails', async () => {
+  const binding = { call: async () => encode(RangeResponse, { count: 7n }), fetch: vi.fn() }
+  const source = vi.fn(() => binding)
+  const q = connect(source)
+  q.cached('app/')
+  expect(source).not.toHaveBeenCalled()
+  const failure = (text: RegExp) => ({
+    code: 'FAILED_PRECONDITION',
+    outcome: 'not done',
+    message: expect.stringMatching(text),
+  })
+  source.mockImplementationOnce(() => {
+    throw new Error('no request')
+  })
+  await expect(q.put('a', '1')).rejects.toMatchObject(failure(/connect failed: no request/))
+  source.mockReturnValueOnce(undefined as never)
+  await expect(q.put('a', '1')).rejects.toMatchObject(failure(/must be a binding .*got undefined/))
+  expect(await q.count({ prefix: '' })).toBe(7)
+})
+
+test('names the compatibility date if a service binding has no RPC', () => {
+  class Fetcher {
+    fetch = vi.fn()
+  }
+  expect(() => connect(new Fetcher())).toThrow('2024-04-03')
+})
+
 test('does not retry a response that has started to arrive over a binding', async () => {
   let requestCount = 0
   const call = async () => {
