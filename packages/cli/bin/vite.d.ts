@@ -9,5 +9,5 @@ export interface QuoratePluginOptions {
   readonly args?: readonly string[]
 }
 
-/** Runs a local Quorate cluster for as long as Vite's dev server runs. */
+/** Runs a local Quorate cluster for as long as Vite's dev or preview server runs. */
 export function quorate(options?: QuoratePluginOptions): Plugin

@@ -2,9 +2,6 @@
 // process. This file is plain JavaScript so that it needs no build.
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, realpathSync } from 'node:fs'
-import { createRequire } from 'node:module'
-import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 
 // Vite may load this module again when it restarts. It configures the new server before it closes
@@ -15,31 +12,41 @@ const clusters = globalThis[CLUSTERS]
 
 export function quorate(options = {}) {
   const args = toArgs(options)
+  async function attach(server) {
+    const { root, logger } = server.config
+    const running = clusters.get(root)
+    if (running !== undefined && !isDeepStrictEqual(running.args, args)) await running.stop()
+    const cluster = clusters.get(root) ?? start(root, args)
+    const url = await cluster.url
+    cluster.owner = server.config
+    const { printUrls } = server
+    server.printUrls = () => {
+      printUrls()
+      logger.info(`  \u279c  Quorate: ${url}/ui`)
+    }
+  }
   return {
     name: 'quorate',
     enforce: 'pre',
-    apply: (_, { command, isPreview }) => command === 'serve' && !isPreview && !process.env.VITEST,
+    apply: (_, { command }) => command === 'serve' && !process.env.VITEST,
     config: () => ({ server: { watch: { ignored: ['**/.quorate/**', '**/.wrangler/state/**'] } } }),
-    async configureServer(server) {
-      const { root, logger } = server.config
-      const running = clusters.get(root)
-      if (running !== undefined && !isDeepStrictEqual(running.args, args)) await running.stop()
-      const cluster = clusters.get(root) ?? start(root, args)
-      const url = await cluster.url
-      cluster.owner = server.config
-      const { printUrls } = server
-      server.printUrls = () => {
-        printUrls()
-        logger.info(`  \u279c  Quorate: ${url}/ui`)
-      }
+    configureServer: attach,
+    // Vite calls this when it closes a dev server.
+    buildEnd() {
+      return release(this.environment.getTopLevelConfig())
     },
-    // Vite calls this when it closes a server.
-    async buildEnd() {
-      const config = this.environment.getTopLevelConfig()
-      const cluster = clusters.get(config.root)
-      if (cluster?.owner === config) await cluster.stop()
+    async configurePreviewServer(server) {
+      await attach(server)
+      const { close } = server
+      server.close = () => close.call(server).finally(() => release(server.config))
     },
   }
+}
+
+/** Stops the cluster, unless a newer server has taken it over. */
+async function release(config) {
+  const cluster = clusters.get(config.root)
+  if (cluster?.owner === config) await cluster.stop()
 }
 
 /** Validates the plugin's options, and returns the arguments of `quorate dev`. */
@@ -61,27 +68,12 @@ function toArgs(options) {
   return [...flags, ...(seed === undefined ? [] : ['--seed', seed]), ...args]
 }
 
-/**
- * Returns the variables that make Wrangler register the cluster where Cloudflare's plugin looks for
- * services. Recent versions of the two default to different dev registries.
- */
-function registryEnv(root) {
-  const name = '@cloudflare/vite-plugin'
-  const manifest = createRequire(join(root, 'package.json'))
-    .resolve.paths(name)
-    .map((dir) => join(dir, name, 'package.json'))
-    .find(existsSync)
-  if (manifest === undefined) return {}
-  const path = createRequire(realpathSync(manifest))('miniflare').getDefaultDevRegistryPath()
-  return { WRANGLER_REGISTRY_PATH: path, CLOUDFLARE_DEV_REGISTRY_PATH: path }
-}
-
 function start(root, args) {
   const child = fork(new URL('quorate.js', import.meta.url), ['dev', ...args], {
     cwd: root,
     execArgv: [],
     // In the app's environment, PORT is the app's port.
-    env: { ...process.env, PORT: undefined, ...registryEnv(root) },
+    env: { ...process.env, PORT: undefined },
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   })
   const exited = once(child, 'exit').finally(() => clusters.delete(root))

@@ -56,7 +56,8 @@ async function runDev(args: readonly string[], app: readonly string[]): Promise<
   // Report a bad file before anything is started.
   if (typeof file === 'string') await readItems(file, undefined)
   const schemas = (options.schemas ?? []).map(parseSchemaFlag)
-  if ((app.length > 0 || process.connected) && embedsCluster())
+  const hasApp = app.length > 0 || process.connected
+  if (hasApp && embedsCluster())
     warn('This app embeds its own cluster, so it does not need "quorate dev" or the Vite plugin.\n')
   // The server changes both of these.
   const [cwd, umask] = [process.cwd(), process.umask()]
@@ -71,6 +72,7 @@ async function runDev(args: readonly string[], app: readonly string[]): Promise<
   }
   const cluster = await server.clusterCommand(options, {
     readsStdin: app.length === 0,
+    canJoin: hasApp,
     beforeStop: async () => {
       stopping.abort()
       await running

@@ -92,9 +92,15 @@ test('an app reads seeded data through its binding, also after losing a region',
   expect((await node([CLI, 'fault', 'kill', 'wnam'], project)).stdout).toMatch(/m1 +wnam +killed/)
   await expect.poll(read, { timeout: 120_000 }).toBe('hello denied')
 
-  const second = [CLI, 'dev', '--port', '0', '--data-dir', 'second', '--', 'true']
+  const second = [CLI, 'dev', '--port', '0', '--data-dir', 'second']
   const stderr = expect.stringContaining('.wrangler/state/quorate already serves "store"')
   await expect(node(second, project)).rejects.toMatchObject({ code: 1, stderr })
+  // A second app publishes its schema to the running cluster, and leaves that running.
+  const joining = [...second, '--schema', 'other/=src/config.ts', '--', 'sh', '-c', 'exit 7']
+  const stdout = expect.stringContaining('+ other/greeting')
+  await expect(node(joining, project)).rejects.toMatchObject({ code: 7, stdout, stderr })
+  expect(existsSync(join(project.cwd, 'second'))).toBe(false)
+  await expect.poll(read, { timeout: 120_000 }).toBe('hello denied')
 
   const entry = join(project.cwd, 'registry/store')
   expect(existsSync(entry)).toBe(true)
@@ -134,16 +140,15 @@ test("a root password turns bindings off, and the command's exit code is returne
 
 test('the Vite plugin keeps one cluster across a restart, and stops it with the server', async () => {
   const project = createProject()
-  // Cloudflare's plugin finds services in the registry of its own Miniflare, not in Wrangler's.
-  const registry = join(project.cwd, 'vite-registry')
-  const plugin = join(project.cwd, 'web/node_modules/@cloudflare/vite-plugin')
-  mkdirSync(join(plugin, 'node_modules'), { recursive: true })
-  writeFileSync(join(plugin, 'package.json'), '{}')
-  const miniflare = `exports.getDefaultDevRegistryPath = () => ${JSON.stringify(registry)}`
-  writeFileSync(join(plugin, 'node_modules/miniflare.js'), miniflare)
+  // Without these, Wrangler and Cloudflare's Vite plugin use different registries.
+  Object.assign(project.env, {
+    CLOUDFLARE_DEV_REGISTRY_PATH: undefined,
+    WRANGLER_REGISTRY_PATH: undefined,
+  })
+  mkdirSync(join(project.cwd, 'web'))
   const script = `import { existsSync } from 'node:fs'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { createServer } from 'vite'
+import { getDefaultDevRegistryPath } from 'miniflare'
+import { createServer, preview } from 'vite'
 import { quorate } from ${JSON.stringify(join(root, 'packages/cli/bin/vite.js'))}
 const schemas = { 'app/': '../config.ts' }
 const plugins = [quorate({ schemas, args: ['--port', '0', '--together', '--service', 'store'] })]
@@ -151,12 +156,16 @@ const server = await createServer({ root: 'web', plugins, server: { host: '127.0
 await server.listen()
 server.printUrls()
 await server.restart()
-while (!existsSync('vite-registry/store')) await sleep(100)
+console.log('registered:', existsSync(getDefaultDevRegistryPath() + '/store'))
 server.printUrls()
-await server.close()`
+await server.close()
+const built = await preview({ root: 'web', plugins, appType: 'custom', preview: { port: 0 } })
+console.log('previewing:', existsSync(getDefaultDevRegistryPath() + '/store'))
+await built.close()`
   // The script exits only if the cluster has stopped.
   const { stdout, stderr } = await node(['--input-type=module', '-e', script], project)
   expect(stderr).toContain('The schema of app/ is now published')
+  expect(stdout).toMatch(/registered: true.*previewing: true/s)
   const urls = stdout.match(/(?<=Quorate: )\S+\/ui/g) ?? []
   expect(urls.length).toBeGreaterThanOrEqual(2)
   expect(new Set(urls).size).toBe(1)

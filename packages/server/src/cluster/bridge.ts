@@ -56,6 +56,8 @@ export default { fetch: () => new Response(null, { status: 403 }) }
  */
 const LAUNCHER = `const [main, config] = process.argv.slice(2)
 const { unstable_dev, unstable_DevEnv } = require(main)
+const fs = require('node:fs')
+const path = require('node:path')
 // This also happens if the cluster is ended with SIGKILL. Wrangler's exit hooks remove its entry,
 // but can leave workerd running, so end the whole process group.
 process.on('disconnect', () => {
@@ -72,6 +74,23 @@ function fail(error) {
 }
 const UNSUPPORTED = 'cannot turn off the inspector of this Wrangler. Update Wrangler and Quorate, or pass --no-service.'
 
+// Wrangler and getPlatformProxy use one dev registry, and Cloudflare's Vite plugin uses Miniflare's.
+// An app may use either, so link the entry into the second.
+function share({ name, dev }) {
+  const miniflare = require('node:module').createRequire(main)('miniflare')
+  const other = miniflare.getDefaultDevRegistryPath?.() ?? dev.registry
+  const [entry, link] = [dev.registry, other].map((dir) => path.resolve(dir, name))
+  fs.mkdirSync(other, { recursive: true })
+  if (fs.realpathSync(other) === fs.realpathSync(dev.registry)) return
+  const remove = () => fs.rmSync(link, { force: true })
+  const create = () => fs.symlink(entry, link, () => {})
+  remove()
+  fs.symlinkSync(entry, link)
+  process.on('exit', remove)
+  // Readers delete an entry that looks stale, for example after the machine has slept.
+  setInterval(create, 2000)
+}
+
 const devEnv = new unstable_DevEnv()
 const controller = Object.getPrototypeOf(devEnv.config)
 const { set } = controller
@@ -84,6 +103,7 @@ Object.assign(Object.getPrototypeOf(devEnv.proxy), {
   onReloadStart() {},
   onReloadComplete({ config, proxyData }) {
     if (config.dev.inspector !== false || proxyData.userWorkerInspectorUrl) fail(UNSUPPORTED)
+    share(config)
     process.send('ready')
   },
 })
@@ -92,6 +112,7 @@ const experimental = { disableExperimentalWarning: true, disableDevRegistry: fal
 unstable_dev(undefined, { config, logLevel: 'error', experimental }).then(() => fail(UNSUPPORTED), fail)
 `
 const MAX_OUTPUT_CHARS = 4000
+const CLAIM_TIMEOUT_MS = 60_000
 
 /** Returns the main module of the Wrangler that is installed for the project in `dir`. */
 export function findWrangler(dir: string): string {
@@ -104,21 +125,34 @@ export function findWrangler(dir: string): string {
   }
 }
 
+/** The cluster that has reserved a service's name. It has no `url` while it starts or stops. */
+export interface Owner {
+  readonly dataDir: string
+  readonly url?: string | undefined
+}
+
+/** Either a function that tells other apps this cluster's URL, or the cluster that has the name. */
+type Claim = { readonly announce: (url?: string) => void } | { readonly owner: Owner }
+
 /**
- * Reserves the service's name until this process exits, and throws if another cluster has it.
- * Wrangler would silently connect every app to only one of the two.
+ * Reserves the service's name until this process exits. With two clusters of one name, Wrangler
+ * would silently connect every app to only one. Waits for another cluster that starts or stops.
  */
-export async function claimService(service: string, dataDir: string): Promise<void> {
+export async function claimService(service: string, dataDir: string): Promise<Claim> {
   const { XDG_CONFIG_HOME, CLOUDFLARE_DEV_REGISTRY_PATH, WRANGLER_REGISTRY_PATH } = process.env
   // Each dev registry has its own names.
   const scope = JSON.stringify([service, CLOUDFLARE_DEV_REGISTRY_PATH, WRANGLER_REGISTRY_PATH])
   const dir = makeDir(XDG_CONFIG_HOME || join(homedir(), '.config'), 'quorate/services')
   const file = join(dir, createHash('sha256').update(scope).digest('hex'))
-  if (!(await acquireLock(openSync(file, 'a+', PRIVATE_FILE_MODE))))
-    throw new OptionError(
-      `the cluster in ${readFileSync(file, 'utf8')} already serves "${service}". Stop it, or change "service" in this app's binding.`,
-    )
-  writeFileSync(file, dataDir)
+  const lock = openSync(file, 'a+', PRIVATE_FILE_MODE)
+  const deadline = performance.now() + CLAIM_TIMEOUT_MS
+  while (!(await acquireLock(lock))) {
+    const [dataDir = '', url] = readFileSync(file, 'utf8').split('\0')
+    if (url || performance.now() > deadline) return { owner: { dataDir, url } }
+  }
+  const announce = (url = '') => writeFileSync(file, `${dataDir}\0${url}`)
+  announce()
+  return { announce }
 }
 
 /**

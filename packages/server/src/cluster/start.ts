@@ -21,7 +21,7 @@ import { Runtime, type RuntimeOptions } from '../runtime/runtime.ts'
 import { tlsOptions } from '../runtime/tls.ts'
 import { watchNpm } from './ancestors.ts'
 import { banner } from './banner.ts'
-import { claimService, findWrangler, startBridge } from './bridge.ts'
+import { claimService, findWrangler, type Owner, startBridge } from './bridge.ts'
 import {
   allMembers,
   type DataDir,
@@ -51,13 +51,15 @@ export class StartError extends Error {}
 export interface Host {
   /** Whether the cluster has the terminal to itself, and reads fault commands from it. */
   readonly readsStdin: boolean
+  /** Whether to use a running cluster that already serves the service, instead of failing. */
+  readonly canJoin?: boolean
   /** The cluster keeps serving until this resolves. */
   readonly beforeStop?: () => Promise<void>
 }
 
 export interface LocalCluster {
   readonly url: string
-  /** Stops the cluster and exits the process. */
+  /** Stops the cluster, unless another process started it, and exits the process. */
   readonly stop: (exitCode: number) => Promise<void>
 }
 
@@ -72,7 +74,8 @@ export async function startCluster(
   const env = authEnv(process.env)
   const options = { ...requested, service: allowedService(requested, env) }
   const wrangler = options.service === undefined ? undefined : findWrangler(process.cwd())
-  if (options.service !== undefined) await claimService(options.service, options.dataDir)
+  const claim = options.service ? await claimService(options.service, options.dataDir) : undefined
+  if (claim !== undefined && 'owner' in claim) return joinCluster(claim.owner, options, host)
   const bindingKey = randomBytes(32).toString('hex')
   if (wrangler !== undefined) env[BINDING_KEY] = bindingKey
   // Make all new files private, including those that workerd creates (see runtime/data-dir.ts).
@@ -94,16 +97,14 @@ export async function startCluster(
   const stop = async (exitCode: number) => {
     if (stopping) return
     stopping = true
+    claim?.announce()
     await host.beforeStop?.()
     await shutDown(proxies?.values() ?? [])
     await Promise.all(runtimes.map((runtime) => runtime.stop()))
     removeMembers(data.path)
     process.exit(exitCode)
   }
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => stop(0))
-  // Keep running if the reader of stdout or stderr goes away.
-  for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {})
-  watchNpm(() => stop(0))
+  stopOnSignals(stop)
   const started = await Promise.all(runtimes.map((runtime) => runtime.start()))
   const isServed = !started.includes(false) && (proxies === null || (await listen(proxies)))
   if (!isServed) {
@@ -132,7 +133,31 @@ export async function startCluster(
   const mode = { ...options, authRequired, isBrief: !host.readsStdin }
   process.stdout.write(banner(data, ports, pids, relativeDir, mode))
   if (faults !== null && host.readsStdin) readFaultCommands(faults)
-  return { url: urlAt(ports, ports.common), stop }
+  const url = urlAt(ports, ports.common)
+  claim?.announce(url)
+  return { url, stop }
+}
+
+function stopOnSignals(stop: LocalCluster['stop']): void {
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => stop(0))
+  // Keep running if the reader of stdout or stderr goes away.
+  for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {})
+  watchNpm(() => stop(0))
+}
+
+/** Uses the cluster that another process runs. */
+function joinCluster({ dataDir, url }: Owner, { service }: Options, host: Host): LocalCluster {
+  const fact = `the cluster in ${dataDir} already serves "${service}"`
+  if (!url || !host.canJoin)
+    throw new OptionError(`${fact}. Use it, stop it, or change "service" in this app's binding.`)
+  process.stderr.write(
+    `quorate: ${fact} on ${url}. This app uses it, with the options that it was started with.\n`,
+  )
+  let stopped: Promise<void> | undefined
+  const stop = (exitCode: number) =>
+    (stopped ??= Promise.resolve(host.beforeStop?.()).then(() => process.exit(exitCode)))
+  stopOnSignals(stop)
+  return { url, stop }
 }
 
 /**
