@@ -17,6 +17,7 @@ test.each([
   ['name = ', 'failed', ''],
   ['name = "app"\n', 'warning', 'does not use Quorate'],
   [SIGNAL + MEMBERS + MIGRATION, 'passed', 'configured correctly'],
+  [`compatibility_date = "2024-04-02"\n${BOUND}props.user = "app"\n`, 'failed', 'have no RPC'],
   [MEMBERS + MIGRATION, 'warning', 'enable_request_signal is not set'],
   [SIGNAL + MEMBERS, 'failed', 'QuorateMember is not declared as a SQLite-backed class'],
   [

@@ -1,7 +1,8 @@
 /** `quorate init` adds its configuration and leaves everything else unchanged. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { programWith } from '../src/program.ts'
 import { findConfig, listAt } from '../src/project/config.ts'
@@ -12,7 +13,10 @@ const MODULE = `import { a } from "./a";\n\nexport default { fetch: () => new Re
 function createProject(files: Readonly<Record<string, string>>): string {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-test-'))
   onTestFinished(() => rmSync(dir, { recursive: true }))
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(dir, name), text)
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(dir, name)), { recursive: true })
+    writeFileSync(join(dir, name), text)
+  }
   vi.spyOn(process, 'cwd').mockReturnValue(dir)
   vi.spyOn(process.stderr, 'write').mockReturnValue(true)
   vi.spyOn(process.stdout, 'write').mockReturnValue(true)
@@ -134,6 +138,43 @@ test('changes nothing unless every step can succeed', async () => {
   expect(findConfig(dir).text).toBe(MINIMAL_TOML)
   createProject({})
   await expect(init('--yes')).rejects.toThrow('No wrangler.jsonc or wrangler.toml')
+})
+
+test.each(['.open-next/worker.js', './dist/index.js', 'ignored/index.js'])(
+  'does not edit the build output %s, and says so before the first build too',
+  async (main) => {
+    const files = { 'wrangler.toml': `main = "${main}"\n`, '.gitignore': 'ignored\n' }
+    const dir = createProject({ ...files, [main]: MODULE })
+    execFileSync('git', ['init', '--quiet'], { cwd: dir })
+    await expect(init('--yes')).rejects.toThrow('An edit to it would be lost')
+    expect(readFileSync(join(dir, main), 'utf8')).toBe(MODULE)
+    expect(findConfig(dir).text).toBe(files['wrangler.toml'])
+    rmSync(join(dir, main))
+    await expect(init('--yes')).rejects.toThrow('An edit to it would be lost')
+  },
+)
+
+test.each([
+  ['2024-04-02', ['rpc']],
+  ['2024-04-03', undefined],
+])('with the compatibility date %s, --service adds the flags %j', async (date, flags) => {
+  const dir = createProject({ 'wrangler.toml': `compatibility_date = "${date}"\n` })
+  await init('--service', '--yes')
+  await init('--service')
+  expect(findConfig(dir).data.compatibility_flags).toEqual(flags)
+})
+
+test.each([
+  ['index.ts', /Install @quorate.client.*-- wrangler dev/s, /Vite/],
+  ['node_modules/@quorate/client/package.json', /-- wrangler dev/, /Install/],
+  ['vite.config.ts', /quorate\/vite/, /wrangler dev/],
+  ['next.config.mjs', /getCloudflareContext.*-- next dev/s, /cloudflare:workers/],
+])('the advice suits a project that has %s', async (file, right, wrong) => {
+  createProject({ 'wrangler.toml': MINIMAL_TOML, [file]: '' })
+  await init('--service', '--yes')
+  const advice = String(vi.mocked(process.stdout.write).mock.lastCall?.[0])
+  expect(advice).toMatch(right)
+  expect(advice).not.toMatch(wrong)
 })
 
 test('inserts the export below the imports, or at the top if there are none', () => {

@@ -8,6 +8,7 @@ import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { paintFor, warn } from '../output/terminal.ts'
 import { placementEnv, warnAboutRegions } from '../placement.ts'
+import { nextSteps } from '../project/advice.ts'
 import { APP_USER, serviceEntry } from '../project/binding.ts'
 import {
   type Addition,
@@ -15,10 +16,11 @@ import {
   type Config,
   findConfig,
   lacksRequestSignal,
+  lacksRpc,
   listAt,
 } from '../project/config.ts'
 import { applyAll, diffEdit, type Edit } from '../project/edit.ts'
-import { hasExport, withExport } from '../project/module.ts'
+import { hasExport, isBuildOutput, withExport } from '../project/module.ts'
 import { confirm } from '../prompt.ts'
 import { usageError } from '../ranges.ts'
 
@@ -75,51 +77,12 @@ shown for confirmation first.`),
         simple: () =>
           changed.length === 0
             ? 'Quorate is already set up. Nothing was changed.\n'
-            : `Changed: ${changed.join(', ')}\n${environmentsNote(config)}\n${service ? NEXT_SERVICE : NEXT_EMBEDDED}`,
+            : `Changed: ${changed.join(', ')}\n${environmentsNote(config)}\n${nextSteps(dirname(config.file), !name)}`,
         json: () => ({ changed }),
       })
     })
   example(command, 'quorate init', 'quorate init --service quorate --yes')
 }
-
-const NEXT_EMBEDDED = `Next, install quorate and @quorate/client. They are not on npm yet, so pack them
-from a clone of the repository (see docs/getting-started/quickstart.md).
-
-Then connect from your Worker:
-
-  import { env } from 'cloudflare:workers'
-  import { connect } from '@quorate/client'
-  import { createQuorate } from 'quorate'
-  import { dashboard } from 'quorate/dashboard'
-  const quorate = createQuorate(env, { path: '/quorate', dashboard })
-  const q = connect(quorate.binding)
-
-To use the dashboard and this CLI, add this to your fetch handler:
-
-  if (new URL(request.url).pathname.startsWith('/quorate/'))
-    return quorate.fetch(request)
-
-With wrangler dev running, open http://localhost:8787/quorate/ui, or run:
-
-  quorate --endpoints http://localhost:8787/quorate ls
-`
-const NEXT_SERVICE = `Next, install @quorate/client. It is not on npm yet, so pack it from a clone of
-the repository (see docs/getting-started/quickstart.md).
-
-Then connect from your Worker:
-
-  import { env } from 'cloudflare:workers'
-  import { connect } from '@quorate/client'
-  const q = connect(env.QUORATE)
-
-Run it locally:
-
-  npx quorate dev -- wrangler dev
-
-The binding acts as the cluster user in props.user. To check that user:
-
-  quorate --endpoints <url> --user root doctor
-`
 
 /**
  * Returns a reminder that wrangler environments do not inherit top-level bindings, if the
@@ -132,7 +95,8 @@ function environmentsNote({ data }: Config): string {
     : `Environments do not inherit bindings. Add the same binding to: ${names.join(', ')}\n`
 }
 
-function configEdits(config: Config, additions: readonly Addition[]): Edit[] {
+function configEdits(config: Config, needed: readonly Addition[]): Edit[] {
+  const additions = [...needed, ...(lacksRpc(config.data) ? [RPC] : [])]
   const { file, text: before } = config
   return additions.length === 0 ? [] : [{ file, before, after: applyAdditions(config, additions) }]
 }
@@ -163,7 +127,7 @@ function serviceBindingEdits(
     warn(
       `The binding ${entry.binding} has no props.user, which a deployment with a password needs. Add props.user = "${entry.props.user}" to it.\n`,
     )
-  return []
+  return configEdits(config, [])
 }
 
 /**
@@ -192,6 +156,7 @@ function embeddedEdits(config: Config): Edit[] {
  * Without this flag, a caller that has disconnected can still acquire the lock it was waiting for.
  */
 const SIGNAL: Addition = { path: ['compatibility_flags'], entry: 'enable_request_signal' }
+const RPC: Addition = { path: ['compatibility_flags'], entry: 'rpc' }
 
 /**
  * Declares the Durable Object class. Uses `exports` if the configuration already has that section,
@@ -213,20 +178,25 @@ function storage({ data }: Config): Addition[] {
 
 function mainModule(main: unknown, config: string): Edit[] {
   const file = join(dirname(config), typeof main === 'string' ? main : '')
-  if (typeof main !== 'string' || !existsSync(file))
+  const before = typeof main === 'string' && existsSync(file) ? readFileSync(file, 'utf8') : null
+  if (before !== null && hasExport(before, CLASS)) return []
+  if (typeof main === 'string' && isBuildOutput(dirname(config), main))
+    throw new CommandError(
+      `"main" is ${main}, which a build or a package provides. An edit to it would be lost.`,
+      undefined,
+      'Run "quorate init --service" to use a service binding instead.',
+    )
+  if (before === null)
     throw new CommandError(
       `${relative('', config)} has no "main" module, or the file does not exist`,
       undefined,
-      'An embedded cluster needs a Worker script. Create one and set main = "src/index.ts".',
+      'An embedded cluster needs a Worker script. Create one, or run "quorate init --service".',
     )
-  const before = readFileSync(file, 'utf8')
   if (!/\bexport\b/.test(before))
     throw new CommandError(
       `${relative('', file)} has no exports. Durable Objects require an ES module Worker.`,
     )
-  return hasExport(before, CLASS)
-    ? []
-    : [{ file, before, after: withExport(before, CLASS, 'quorate') }]
+  return [{ file, before, after: withExport(before, CLASS, 'quorate') }]
 }
 
 function bindingConflict({ file }: Config, name: string): CommandError {

@@ -18,6 +18,7 @@ import {
   configFile,
   findConfig,
   lacksRequestSignal,
+  lacksRpc,
   listAt,
 } from '../project/config.ts'
 import { defaultDataDir } from '../project/local.ts'
@@ -60,6 +61,13 @@ async function configFindings(dir: string, deployment?: Deployment): Promise<Fin
       findings.push(...(await userFindings(binding, deployment)))
   }
   if (isMember) findings.push(...memberFindings(data))
+  if ((isMember || bindings.length > 0) && lacksRpc(data))
+    findings.push(
+      failure(
+        `compatibility_date is ${data.compatibility_date}, so bindings have no RPC`,
+        'Use 2024-04-03 or later, or add "rpc" to compatibility_flags.',
+      ),
+    )
   if (!isMember && bindings.length === 0)
     findings.push(
       warning(

@@ -80,6 +80,12 @@ export function lacksRequestSignal(data: Table): boolean {
   return !isSet && String(date ?? '') < '2026-11-17'
 }
 
+/** Reports whether the Worker's compatibility date is too old for RPC, which bindings use. */
+export function lacksRpc({ compatibility_flags: flags, compatibility_date: date }: Table): boolean {
+  const isSet = Array.isArray(flags) && flags.includes('rpc')
+  return !isSet && date !== undefined && String(date) < '2024-04-03'
+}
+
 /**
  * Returns the file's text with the additions. Comments, formatting and other settings are
  * preserved.

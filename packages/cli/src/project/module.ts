@@ -1,4 +1,15 @@
 /** Inspects and edits the main module of an app's Worker. */
+import { spawnSync } from 'node:child_process'
+import { posix } from 'node:path'
+
+/** Hidden folders such as `.open-next`, packages, and the usual names of output folders. */
+const GENERATED = /(^|\/)(\.\w[^/]*|node_modules)\/|^(dist|build|out)\/|^@/
+
+/** Reports whether `main`, relative to `dir`, is not a source file of the project. */
+export function isBuildOutput(dir: string, main: string): boolean {
+  if (GENERATED.test(posix.normalize(main))) return true
+  return spawnSync('git', ['check-ignore', '--quiet', '--', main], { cwd: dir }).status === 0
+}
 
 /** Reports whether the module exports or re-exports this name. */
 export function hasExport(source: string, name: string): boolean {
