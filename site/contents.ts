@@ -14,6 +14,7 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
     title: 'Guides',
     pages: [
       'docs/guides/configuration.md',
+      'docs/guides/frameworks.md',
       'docs/guides/rollouts.md',
       'docs/guides/feature-flags.md',
       'docs/guides/locks.md',

@@ -1,0 +1,112 @@
+/** The smallest app of each framework, before docs/guides/frameworks.md is applied to it. */
+
+export interface App {
+  /** The heading of its section in the guide. */
+  readonly title: string
+  readonly packages: Readonly<Record<string, string>>
+  readonly wrangler: object
+  /** These include the route `/probe`, which lib/probe.server.js serves. */
+  readonly files: Readonly<Record<string, string>>
+  /** Another way to serve the build, which the guide does not show. */
+  readonly preview?: string
+  /** The `build` script in package.json, if a tool runs it. */
+  readonly build?: string
+}
+
+export const COMMON_PACKAGES = { wrangler: '4.173.1', zod: '4.6.6' }
+const REACT = { react: '19.3.1', 'react-dom': '19.3.1' }
+const VITE = { vite: '8.4.6' }
+
+/** Exercises the parts of the client that depend on the runtime or on the bundler. */
+export const PROBE = `import { q } from './quorate.server.js'
+
+const cache = q.cached('cached/')
+const checks = {
+  runtime: () => navigator.userAgent,
+  cached: () => cache.get('value').text(),
+  async large() {
+    await q.put('large', 'x'.repeat(200_000))
+    return (await q.get('large').text()).length
+  },
+  async lock() {
+    const lock = await q.lock('lock')
+    await lock.release()
+    return 'released'
+  },
+  async watch() {
+    const { revision } = await q.put('watched', 'seen')
+    for await (const { entry } of q.watch('watched', { startRevision: revision })) return entry.text()
+  },
+}
+
+export async function probe(request) {
+  return new Response(String(await checks[new URL(request.url).searchParams.get('check')]()))
+}
+`
+
+export const APPS: Readonly<Record<string, App>> = {
+  'react-router': {
+    title: 'React Router',
+    packages: {
+      ...{ ...REACT, ...VITE, 'react-router': '8.5.5', '@react-router/dev': '8.5.5' },
+      ...{ '@cloudflare/vite-plugin': '1.72.0', isbot: '5.2.5' },
+    },
+    wrangler: { main: 'worker.js' },
+    files: {
+      'worker.js': `import { createRequestHandler } from 'react-router'
+const handle = createRequestHandler(() => import('virtual:react-router/server-build'), import.meta.env.MODE)
+export default { fetch: (request) => handle(request) }`,
+      'app/root.jsx': `import { Outlet } from 'react-router'
+export default () => <html><body><Outlet /></body></html>`,
+      'app/routes.js': `export default [{ index: true, file: 'routes/home.jsx' }, { path: 'probe', file: 'routes/probe.js' }]`,
+      'app/routes/probe.js': `import { probe } from '../../lib/probe.server.js'
+export const loader = ({ request }) => probe(request)`,
+    },
+  },
+  astro: {
+    title: 'Astro',
+    packages: { astro: '7.5.3', '@astrojs/cloudflare': '14.4.4' },
+    wrangler: { main: '@astrojs/cloudflare/entrypoints/server' },
+    files: {
+      'src/pages/static.astro': '<p>Prerendered</p>',
+      'src/pages/probe.js': `import { probe } from '../../lib/probe.server.js'
+export const prerender = false
+export const GET = ({ request }) => probe(request)`,
+    },
+  },
+  sveltekit: {
+    title: 'SvelteKit',
+    packages: {
+      ...{ ...VITE, '@sveltejs/kit': '3.7.0', '@sveltejs/adapter-cloudflare': '8.0.4' },
+      ...{ svelte: '5.63.0', '@sveltejs/vite-plugin-svelte': '7.4.0' },
+    },
+    wrangler: {
+      main: '.svelte-kit/cloudflare/_worker.js',
+      assets: { binding: 'ASSETS', directory: '.svelte-kit/cloudflare' },
+    },
+    files: {
+      'src/app.html':
+        '<html><head>%sveltekit.head%</head><body><div>%sveltekit.body%</div></body></html>',
+      'src/routes/probe/+server.js': `import { probe } from '../../../lib/probe.server.js'
+export const GET = ({ request }) => probe(request)`,
+    },
+    preview: 'vite preview',
+  },
+  next: {
+    title: 'Next.js',
+    build: 'next build',
+    packages: { ...REACT, next: '16.5.3', '@opennextjs/cloudflare': '1.20.18' },
+    wrangler: {
+      main: '.open-next/worker.js',
+      assets: { binding: 'ASSETS', directory: '.open-next/assets' },
+    },
+    files: {
+      'open-next.config.ts': `import { defineCloudflareConfig } from '@opennextjs/cloudflare'
+export default defineCloudflareConfig()`,
+      'app/layout.jsx':
+        'export default function Layout({ children }) { return <html><body>{children}</body></html> }',
+      'app/probe/route.js': `import { probe } from '../../lib/probe.server.js'
+export const GET = (request) => probe(request)`,
+    },
+  },
+}
