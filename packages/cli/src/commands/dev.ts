@@ -66,7 +66,8 @@ async function runDev(
   // Report a bad file before anything is started.
   if (typeof file === 'string') await readItems(file, undefined)
   const schemas = (options.schemas ?? []).map(parseSchemaFlag)
-  if ((app.length > 0 || process.connected) && project.embedsCluster)
+  const hasApp = app.length > 0 || process.connected
+  if (hasApp && project.embedsCluster)
     warn('This app embeds its own cluster, so it does not need "quorate dev" or the Vite plugin.\n')
   // The server changes both of these.
   const [cwd, umask] = [process.cwd(), process.umask()]
@@ -81,6 +82,7 @@ async function runDev(
   }
   const cluster = await server.clusterCommand(options, {
     readsStdin: app.length === 0,
+    canJoin: hasApp,
     beforeStop: async () => {
       stopping.abort()
       await running

@@ -8,6 +8,7 @@ import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { paintFor } from '../output/terminal.ts'
 import { placementEnv, warnAboutRegions } from '../placement.ts'
+import { nextSteps } from '../project/advice.ts'
 import { APP_USER, DEFAULT_SERVICE } from '../project/binding.ts'
 import {
   type Addition,
@@ -15,6 +16,7 @@ import {
   type Config,
   findConfig,
   lacksRequestSignal,
+  lacksRpc,
   listAt,
 } from '../project/config.ts'
 import { applyAll, diffEdit, type Edit } from '../project/edit.ts'
@@ -25,7 +27,7 @@ import {
   environmentOption,
   selectedName,
 } from '../project/environment.ts'
-import { hasExport, withExport } from '../project/module.ts'
+import { hasExport, isBuildOutput, withExport } from '../project/module.ts'
 import { bindingConflict, serviceAdditions } from '../project/service.ts'
 import { confirm } from '../prompt.ts'
 import { usageError } from '../ranges.ts'
@@ -92,51 +94,12 @@ binds to a deployment of its own, such as quorate-staging.`),
         simple: () =>
           changed.length === 0
             ? 'Quorate is already set up. Nothing was changed.\n'
-            : `Changed: ${changed.join(', ')}\n\n${service ? NEXT_SERVICE : NEXT_EMBEDDED}`,
+            : `Changed: ${changed.join(', ')}\n\n${nextSteps(dirname(config.file), !service)}`,
         json: () => ({ changed }),
       })
     })
   example(command, 'quorate init', 'quorate init --service --env staging --yes')
 }
-
-const NEXT_EMBEDDED = `Next, install quorate and @quorate/client. They are not on npm yet, so pack them
-from a clone of the repository (see docs/getting-started/quickstart.md).
-
-Then connect from your Worker:
-
-  import { env } from 'cloudflare:workers'
-  import { connect } from '@quorate/client'
-  import { createQuorate } from 'quorate'
-  import { dashboard } from 'quorate/dashboard'
-  const quorate = createQuorate(env, { path: '/quorate', dashboard })
-  const q = connect(quorate.binding)
-
-To use the dashboard and this CLI, add this to your fetch handler:
-
-  if (new URL(request.url).pathname.startsWith('/quorate/'))
-    return quorate.fetch(request)
-
-With wrangler dev running, open http://localhost:8787/quorate/ui, or run:
-
-  quorate --endpoints http://localhost:8787/quorate ls
-`
-const NEXT_SERVICE = `Next, install @quorate/client. It is not on npm yet, so pack it from a clone of
-the repository (see docs/getting-started/quickstart.md).
-
-Then connect from your Worker:
-
-  import { env } from 'cloudflare:workers'
-  import { connect } from '@quorate/client'
-  const q = connect(env.QUORATE)
-
-Run it locally:
-
-  npx quorate dev -- wrangler dev
-
-The binding acts as the cluster user in props.user. To check that user:
-
-  quorate --endpoints <url> --user root doctor
-`
 
 /** Returns the edit that makes each environment's additions, one environment after the other. */
 function configEdits(
@@ -144,10 +107,15 @@ function configEdits(
   names: readonly string[],
   additionsOf: (config: Config, environment: Environment) => Addition[],
 ): Edit[] {
-  const { file, text: after } = names.reduce(
-    (current, name) => applyAdditions(current, additionsOf(current, environmentOf(current, name))),
-    config,
-  )
+  const { file, text: after } = names.reduce((current, name) => {
+    const environment = environmentOf(current, name)
+    const needed = [
+      ...additionsOf(current, environment),
+      ...(lacksRpc(environment.data) ? [RPC] : []),
+    ]
+    const placed = needed.map((item) => ({ ...item, path: environment.pathOf(item.path) }))
+    return applyAdditions(current, placed)
+  }, config)
   return after === config.text ? [] : [{ file, before: config.text, after }]
 }
 
@@ -160,7 +128,7 @@ function embeddedEdits(config: Config, names: readonly string[]): Edit[] {
 }
 
 /** Returns the settings that make the members run as the Worker's own Durable Objects. */
-function embeddedAdditions(config: Config, { data, pathOf }: Environment): Addition[] {
+function embeddedAdditions(config: Config, { data }: Environment): Addition[] {
   const bindings = ['durable_objects', 'bindings']
   const existing = listAt(data, bindings).find(({ name }) => name === MEMBERS)
   if (
@@ -169,20 +137,18 @@ function embeddedAdditions(config: Config, { data, pathOf }: Environment): Addit
   )
     throw bindingConflict(config, MEMBERS)
   const entry = { name: MEMBERS, class_name: CLASS }
-  const additions = [
+  return [
     ...(existing === undefined ? [{ path: bindings, entry }] : []),
     ...storage(data),
     ...(lacksRequestSignal(data) ? [SIGNAL] : []),
   ]
-  return additions.map(({ path: [setting = '', ...rest], ...addition }) => {
-    return { ...addition, path: [...pathOf(setting), ...rest] }
-  })
 }
 
 /**
  * Without this flag, a caller that has disconnected can still acquire the lock it was waiting for.
  */
 const SIGNAL: Addition = { path: ['compatibility_flags'], entry: 'enable_request_signal' }
+const RPC: Addition = { path: ['compatibility_flags'], entry: 'rpc' }
 
 /**
  * Declares the Durable Object class. Uses `exports` if the configuration already has that section,
@@ -204,18 +170,23 @@ function storage(data: Config['data']): Addition[] {
 
 function mainModule(main: unknown, config: string): Edit[] {
   const file = join(dirname(config), typeof main === 'string' ? main : '')
-  if (typeof main !== 'string' || !existsSync(file))
+  const before = typeof main === 'string' && existsSync(file) ? readFileSync(file, 'utf8') : null
+  if (before !== null && hasExport(before, CLASS)) return []
+  if (typeof main === 'string' && isBuildOutput(dirname(config), main))
+    throw new CommandError(
+      `"main" is ${main}, which a build or a package provides. An edit to it would be lost.`,
+      undefined,
+      'Run "quorate init --service" to use a service binding instead.',
+    )
+  if (before === null)
     throw new CommandError(
       `${relative('', config)} has no "main" module, or the file does not exist`,
       undefined,
-      'An embedded cluster needs a Worker script. Create one and set main = "src/index.ts".',
+      'An embedded cluster needs a Worker script. Create one, or run "quorate init --service".',
     )
-  const before = readFileSync(file, 'utf8')
   if (!/\bexport\b/.test(before))
     throw new CommandError(
       `${relative('', file)} has no exports. Durable Objects require an ES module Worker.`,
     )
-  return hasExport(before, CLASS)
-    ? []
-    : [{ file, before, after: withExport(before, CLASS, 'quorate') }]
+  return [{ file, before, after: withExport(before, CLASS, 'quorate') }]
 }

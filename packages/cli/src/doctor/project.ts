@@ -19,6 +19,7 @@ import {
   configFile,
   findConfig,
   lacksRequestSignal,
+  lacksRpc,
   listAt,
 } from '../project/config.ts'
 import {
@@ -109,6 +110,13 @@ async function environmentFindings({ name, data }: Environment, deployment?: Dep
     if (errors.length === 0 && deployment)
       findings.push(...(await userFindings(binding, deployment)))
   }
+  if ((hasMembers(data) || bindingsIn(data).length > 0) && lacksRpc(data))
+    findings.push(
+      failure(
+        `compatibility_date is ${data.compatibility_date}, so bindings have no RPC`,
+        'Use 2024-04-03 or later, or add "rpc" to compatibility_flags.',
+      ),
+    )
   return hasMembers(data) ? [...findings, ...memberFindings(data)] : findings
 }
 

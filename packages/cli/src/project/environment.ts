@@ -11,7 +11,7 @@ export interface Environment {
   /** The settings that apply to the environment, including those that it inherits. */
   readonly data: Config['data']
   /** Returns the path in the file from which the environment gets a setting. */
-  readonly pathOf: (setting: string) => string[]
+  readonly pathOf: (path: readonly string[]) => readonly string[]
 }
 
 /** The settings that Quorate reads and that an environment does not inherit. */
@@ -43,13 +43,13 @@ export function environmentNames({ data }: Config): string[] {
 
 /** Resolves an environment. If the file does not define it, it has only inherited settings. */
 export function environmentOf({ data }: Config, name: string): Environment {
-  if (name === '') return { name, data, pathOf: (setting) => [setting] }
+  if (name === '') return { name, data, pathOf: (path) => path }
   const own = { ...Object(data.env)[name] }
   const isOwn = (setting: string) => setting in own || NOT_INHERITED.includes(setting)
   return {
     name,
     data: { ...Object.fromEntries(Object.entries(data).filter(([key]) => !isOwn(key))), ...own },
-    pathOf: (setting) => (isOwn(setting) ? ['env', name, setting] : [setting]),
+    pathOf: (path) => (isOwn(path[0] ?? '') ? ['env', name, ...path] : path),
   }
 }
 
