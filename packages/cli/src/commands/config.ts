@@ -328,8 +328,8 @@ function checkFormat(file: string): void {
 }
 
 /**
- * Compares a file with the stored fields. `id` changes if either does, or if the schema does. Throws
- * if there are changes, and they are not the `reviewed` ones.
+ * Compares a file with the stored fields. `id` changes if either does, or if the schema does.
+ * Throws if there are changes, and they are not the `reviewed` ones.
  */
 async function compare(prefix: string, file: string, options: Options, command: Command) {
   const { schema, reviewed } = options

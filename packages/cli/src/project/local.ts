@@ -1,4 +1,4 @@
-/** The defaults that `quorate dev` and `quorate deploy` take from the working directory's project. */
+/** The defaults that `quorate dev` and `quorate deploy` take from the current project. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
