@@ -9,8 +9,13 @@ export interface App {
   readonly files: Readonly<Record<string, string>>
   /** Another way to serve the build, which the guide does not show. */
   readonly preview?: string
-  /** The `build` script in package.json, if a tool runs it. */
-  readonly build?: string
+  /** A failure that the guide works around, in an app that does not import Quorate. */
+  readonly control?: {
+    readonly files: Readonly<Record<string, string>>
+    readonly build?: string
+    readonly serve: string
+    readonly error: RegExp
+  }
 }
 
 export const COMMON_PACKAGES = { wrangler: '4.173.1', zod: '4.6.6' }
@@ -91,10 +96,22 @@ export const GET = ({ request }) => probe(request)`,
 export const GET = ({ request }) => probe(request)`,
     },
     preview: 'vite preview',
+    control: {
+      files: {
+        'vite.config.js': `import adapter from '@sveltejs/adapter-cloudflare'
+import { sveltekit } from '@sveltejs/kit/vite'
+export default { plugins: [sveltekit({ adapter: adapter() })] }`,
+        'lib/text.js': "import { z } from 'zod'\nexport const text = z.string().parse('a')",
+        'src/routes/+page.server.js':
+          "import { text } from '../../lib/text.js'\nexport const load = () => ({ text })",
+        'src/routes/+page.svelte': '<script>let { data } = $props()</script>{data.text}',
+      },
+      serve: 'vite dev',
+      error: /Cannot read properties of null/,
+    },
   },
   next: {
     title: 'Next.js',
-    build: 'next build',
     packages: { ...REACT, next: '16.5.3', '@opennextjs/cloudflare': '1.20.18' },
     wrangler: {
       main: '.open-next/worker.js',
@@ -107,6 +124,17 @@ export default defineCloudflareConfig()`,
         'export default function Layout({ children }) { return <html><body>{children}</body></html> }',
       'app/probe/route.js': `import { probe } from '../../lib/probe.server.js'
 export const GET = (request) => probe(request)`,
+    },
+    control: {
+      files: {
+        'package.json': '{ "type": "module", "scripts": { "build": "next build" } }',
+        'next.config.js': 'export default {}',
+        'app/page.jsx': `export const dynamic = 'force-dynamic'
+export default function Home() { return <h1>Home</h1> }`,
+      },
+      build: 'opennextjs-cloudflare build',
+      serve: 'wrangler dev',
+      error: /then is not a function/,
     },
   },
 }

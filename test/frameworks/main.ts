@@ -23,23 +23,43 @@ const LIFETIME_MS = 30_000
 const SET_UP = guideSection('Set up')
 const [INIT = '', SET_BANNER = ''] = SET_UP.commands
 
-async function install(project: Project, app: App, tarballs: readonly string[]): Promise<void> {
+/** Replaces everything but the installed packages with the app and `files`. */
+function reset(project: Project, app: App, files: Readonly<Record<string, string>>): void {
   mkdirSync(project.dir, { recursive: true })
-  const stale = readdirSync(project.dir).filter((name) => name !== 'node_modules')
-  for (const name of [...stale, 'node_modules/quorate', 'node_modules/@quorate'])
+  const stale = readdirSync(project.dir).filter(
+    (name) => !/^(node_modules|package-lock)/.test(name),
+  )
+  for (const name of [...stale, 'node_modules/.vite'])
     rmSync(join(project.dir, name), { recursive: true, force: true })
-  const dependencies = { ...COMMON_PACKAGES, ...app.packages }
   const compatibility = { compatibility_date: '2026-09-30', compatibility_flags: ['nodejs_compat'] }
   project.write({
-    'package.json': JSON.stringify({ type: 'module', dependencies, scripts: { build: app.build } }),
+    'package.json': '{ "type": "module" }',
     'wrangler.jsonc': JSON.stringify({ name: 'shop', ...compatibility, ...app.wrangler }),
-    'lib/probe.server.js': PROBE,
     ...app.files,
-    ...SET_UP.files,
-    ...guideSection(app.title).files,
+    'lib/probe.server.js': 'export const probe = () => new Response()',
+    ...files,
   })
-  await project.run(`npm install --prefer-offline --no-audit --no-fund ${tarballs.join(' ')}`)
+}
+
+async function install(project: Project, app: App, tarballs: readonly string[]): Promise<void> {
+  const guide = { ...SET_UP.files, ...guideSection(app.title).files }
+  reset(project, app, { ...guide, 'lib/probe.server.js': PROBE })
+  for (const name of ['package-lock.json', 'node_modules/quorate', 'node_modules/@quorate'])
+    rmSync(join(project.dir, name), { recursive: true, force: true })
+  const versions = Object.entries({ ...COMMON_PACKAGES, ...app.packages })
+  const packages = [...versions.map((pair) => pair.join('@')), ...tarballs]
+  await project.run(`npm install --prefer-offline --no-audit --no-fund ${packages.join(' ')}`)
   await project.run(`${INIT} --yes`)
+}
+
+/** If this fails, the framework has been fixed, so remove the workaround from the guide. */
+async function checkControl(project: Project, app: App, control: NonNullable<App['control']>) {
+  reset(project, app, control.files)
+  if (control.build) await project.run(control.build)
+  const server = await project.serve(control.serve)
+  await assert.rejects(server.get('/'), /: 500 /)
+  await server.waitFor(control.error)
+  await server.stop()
 }
 
 /** Returns a function that runs the CLI against the cluster whose dashboard `server` has printed. */
@@ -97,6 +117,7 @@ export default { fetch: async (_, env) => new Response(await connect(env.QUORATE
 
 function stepsOf(project: Project, app: App, home: string, tarballs: readonly string[]) {
   const [dev = '', build = '', built = ''] = guideSection(app.title).commands
+  const { control } = app
   const expectBanner = async (server: Server, text: string) =>
     assert.equal(/<h1>(.*?)<\/h1>/.exec(await server.get('/'))?.[1], text)
   const isStopped = () => !existsSync(join(project.dir, DATA, 'members.json'))
@@ -150,6 +171,10 @@ function stepsOf(project: Project, app: App, home: string, tarballs: readonly st
       await server.stop()
       await eventually(isStopped)
     },
+    ...(control && {
+      "fails without the guide's workaround, also without Quorate": () =>
+        checkControl(project, app, control),
+    }),
   }
 }
 
@@ -179,9 +204,10 @@ for (const { name, app } of apps) {
       console.log(`  ok   ${title} (${Math.round((performance.now() - start) / 1000)} s)`)
       passed++
     } catch (error) {
-      console.log(`${project.log.slice(-6000)}\n  FAIL ${title}: ${(error as Error).stack}`)
+      console.log(`${project.log.slice(-4000)}\n  FAIL ${title}: ${(error as Error).stack}`)
       // Each step depends on the earlier ones.
       failed += steps.length - i
+      await project.stopAll()
       break
     }
   }

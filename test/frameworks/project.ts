@@ -20,6 +20,7 @@ export function guideSection(title: string) {
   for (const [, language, code = ''] of section.matchAll(/^```(\w+)\n(.*?)^```/gms)) {
     const path = /^(?:\/\/|<!--) (\S+)/m.exec(code)?.[1]
     if (language === 'sh') commands.push(...(code.match(/(?<=^npx ).*?(?= *(#|$))/gm) ?? []))
+    else if (language === 'jsonc' && path) files[path] = code.replace(/.*\n/, '')
     // Use a free port instead of 2379.
     else if (path) files[path] = code.replace('quorate({', "quorate({ args: ['--port', '0'],")
     else assert.fail(`a block in "${title}" has no path`)
@@ -50,6 +51,7 @@ export class Project {
   readonly #home: string
   /** The output of every command, for the report of a failure. */
   log = ''
+  readonly #stops: (() => Promise<void>)[] = []
 
   /** Projects with the same `home` share the default dev registries, as on one machine. */
   constructor(dir: string, home: string) {
@@ -94,12 +96,17 @@ export class Project {
       kill(group, 'SIGKILL')
       assert.fail(`${command} did not stop`)
     })
+    this.#stops.push(stop)
     const waitFor = (pattern: RegExp) =>
       eventually(() => {
         assert.equal(child.exitCode, null, `${line} exited`)
         return pattern.exec(output)
       })
     return { exited, stop, waitFor, output: () => output }
+  }
+
+  async stopAll(): Promise<void> {
+    await Promise.allSettled(this.#stops.map((stop) => stop()))
   }
 
   /** Runs a command to its end, and returns its output. */
