@@ -7,7 +7,15 @@
  */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { existsSync, globSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+} from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
@@ -104,7 +112,8 @@ async function checkRefresh(project: Project, server: Server): Promise<void> {
 
 /** A plain Worker in another folder, with the same binding. */
 function secondApp(project: Project, home: string): Project {
-  const second = new Project(join(project.dir, '.second'), home)
+  const second = new Project(temporaryDir('second').path, home)
+  symlinkSync(join(project.dir, 'node_modules'), join(second.dir, 'node_modules'))
   const { services } = JSON.parse(readFileSync(join(project.dir, 'wrangler.jsonc'), 'utf8'))
   const config = { name: 'second', main: 'index.js', compatibility_date: '2026-09-30', services }
   second.write({
@@ -119,7 +128,7 @@ function stepsOf(project: Project, app: App, home: string, tarballs: readonly st
   const [dev = '', build = '', built = ''] = guideSection(app.title).commands
   const { control } = app
   const expectBanner = async (server: Server, text: string) =>
-    assert.equal(/<h1>(.*?)<\/h1>/.exec(await server.get('/'))?.[1], text)
+    assert.equal(/<h1[^>]*>(.*?)<\/h1>/.exec(await server.get('/'))?.[1], text)
   const isStopped = () => !existsSync(join(project.dir, DATA, 'members.json'))
   return {
     'installs, and init adds the binding': () => install(project, app, tarballs),

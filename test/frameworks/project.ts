@@ -69,14 +69,13 @@ export class Project {
   /** Starts a command. `stop` acts like Ctrl-C, and waits for all processes that share its output. */
   start(command: string) {
     const { PATH, HOME } = process.env
-    const bins = ['.', '..'].map((dir) => join(this.dir, dir, 'node_modules/.bin'))
     const isNpm = command.startsWith('npm ')
     // Tools change their behavior for many variables, so only npm inherits the environment.
     const env = {
       ...{ HOME, XDG_CONFIG_HOME: this.#home, NO_COLOR: '1', NEXT_TELEMETRY_DISABLED: '1' },
       ...{ ASTRO_TELEMETRY_DISABLED: '1', WRANGLER_SEND_METRICS: 'false' },
       CLOUDFLARE_CF_FETCH_ENABLED: 'false',
-      PATH: [...bins, dirname(process.execPath), PATH].join(delimiter),
+      PATH: [join(this.dir, 'node_modules/.bin'), dirname(process.execPath), PATH].join(delimiter),
     }
     const line = command.replace(/^quorate dev/, '$& --port 0')
     const options = { cwd: this.dir, env: isNpm ? process.env : env, detached: true }

@@ -13,17 +13,14 @@ const clusters = globalThis[CLUSTERS]
 export function quorate(options = {}) {
   const args = toArgs(options)
   async function attach(server) {
-    const { root, logger } = server.config
+    const { root } = server.config
     const running = clusters.get(root)
     if (running !== undefined && !isDeepStrictEqual(running.args, args)) await running.stop()
     const cluster = clusters.get(root) ?? start(root, args)
     const url = await cluster.url
     cluster.owner = server.config
-    const { printUrls } = server
-    server.printUrls = () => {
-      printUrls()
-      logger.info(`  \u279c  Quorate: ${url}/ui`)
-    }
+    // Not part of `server.printUrls`, which Astro does not call.
+    console.info(`Quorate: ${url}/ui`)
   }
   return {
     name: 'quorate',

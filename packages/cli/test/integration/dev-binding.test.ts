@@ -159,10 +159,8 @@ const schemas = { 'app/': '../config.ts' }
 const plugins = [quorate({ schemas, args: ['--port', '0', '--together', '--service', 'store'] })]
 const server = await createServer({ root: 'web', plugins, server: { host: '127.0.0.1', port: 0 } })
 await server.listen()
-server.printUrls()
 await server.restart()
 console.log('registered:', existsSync(getDefaultDevRegistryPath() + '/store'))
-server.printUrls()
 await server.close()
 const built = await preview({ root: 'web', plugins, appType: 'custom', preview: { port: 0 } })
 console.log('previewing:', existsSync(getDefaultDevRegistryPath() + '/store'))
@@ -172,8 +170,9 @@ await built.close()`
   expect(stderr).toContain('The schema of app/ is now published')
   expect(stdout).toMatch(/registered: true.*previewing: true/s)
   const urls = stdout.match(/(?<=Quorate: )\S+\/ui/g) ?? []
-  expect(urls.length).toBeGreaterThanOrEqual(2)
-  expect(new Set(urls).size).toBe(1)
+  // The last one is the preview's.
+  expect(urls.length).toBeGreaterThanOrEqual(3)
+  expect(new Set(urls.slice(0, -1)).size).toBe(1)
 }, 600_000)
 
 test.each([
