@@ -20,6 +20,7 @@ export function guideSection(title: string) {
   for (const [, language, code = ''] of section.matchAll(/^```(\w+)\n(.*?)^```/gms)) {
     const path = /^(?:\/\/|<!--) (\S+)/m.exec(code)?.[1]
     if (language === 'sh') commands.push(...(code.match(/(?<=^npx ).*?(?= *(#|$))/gm) ?? []))
+    else if (language === 'jsonc' && path) files[path] = code.replace(/.*\n/, '')
     // Use a free port instead of 2379.
     else if (path) files[path] = code.replace('quorate({', "quorate({ args: ['--port', '0'],")
     else assert.fail(`a block in "${title}" has no path`)
@@ -50,6 +51,7 @@ export class Project {
   readonly #home: string
   /** The output of every command, for the report of a failure. */
   log = ''
+  readonly #stops: (() => Promise<void>)[] = []
 
   /** Projects with the same `home` share the default dev registries, as on one machine. */
   constructor(dir: string, home: string) {
@@ -67,14 +69,13 @@ export class Project {
   /** Starts a command. `stop` acts like Ctrl-C, and waits for all processes that share its output. */
   start(command: string) {
     const { PATH, HOME } = process.env
-    const bins = ['.', '..'].map((dir) => join(this.dir, dir, 'node_modules/.bin'))
     const isNpm = command.startsWith('npm ')
     // Tools change their behavior for many variables, so only npm inherits the environment.
     const env = {
       ...{ HOME, XDG_CONFIG_HOME: this.#home, NO_COLOR: '1', NEXT_TELEMETRY_DISABLED: '1' },
       ...{ ASTRO_TELEMETRY_DISABLED: '1', WRANGLER_SEND_METRICS: 'false' },
       CLOUDFLARE_CF_FETCH_ENABLED: 'false',
-      PATH: [...bins, dirname(process.execPath), PATH].join(delimiter),
+      PATH: [join(this.dir, 'node_modules/.bin'), dirname(process.execPath), PATH].join(delimiter),
     }
     const line = command.replace(/^quorate dev/, '$& --port 0')
     const options = { cwd: this.dir, env: isNpm ? process.env : env, detached: true }
@@ -94,12 +95,17 @@ export class Project {
       kill(group, 'SIGKILL')
       assert.fail(`${command} did not stop`)
     })
+    this.#stops.push(stop)
     const waitFor = (pattern: RegExp) =>
       eventually(() => {
         assert.equal(child.exitCode, null, `${line} exited`)
         return pattern.exec(output)
       })
     return { exited, stop, waitFor, output: () => output }
+  }
+
+  async stopAll(): Promise<void> {
+    await Promise.allSettled(this.#stops.map((stop) => stop()))
   }
 
   /** Runs a command to its end, and returns its output. */
