@@ -26,12 +26,17 @@ export default z.object({ ${shape} })`
 function createProject() {
   const cwd = temporaryDir(onTestFinished)
   const props = { user: 'app', prefix: 'app/' }
+  const staging = {
+    ...{ binding: 'QUORATE', service: 'store-staging', entrypoint: 'QuorateBinding' },
+    props: { ...props, cluster: 'named' },
+  }
   const config = {
     name: 'app',
     main: 'index.js',
     compatibility_date: '2026-09-30',
     alias: { '@quorate/client': join(root, 'packages/client/src/index.ts') },
     services: [{ binding: 'QUORATE', service: 'store', entrypoint: 'QuorateBinding', props }],
+    env: { staging: { services: [staging] } },
   }
   writeFileSync(join(cwd, 'wrangler.json'), JSON.stringify(config))
   writeFileSync(join(cwd, 'index.js'), APP)
@@ -57,7 +62,7 @@ function createProject() {
 const node = (args: readonly string[], project: object) =>
   promisify(execFile)('node', args, { ...project, encoding: 'utf8', timeout: 240_000 })
 
-test('an app reads seeded data through its binding, also after losing a region', async () => {
+test("an app reads seeded data through its environment's binding, also after losing a region", async () => {
   const project = createProject()
   const wrangler = join(root, 'node_modules/wrangler/bin/wrangler.js')
   const app = ['node', wrangler, 'dev', '--ip', '127.0.0.1', '--port', '0', '--inspector-port', '0']
@@ -71,7 +76,7 @@ test('an app reads seeded data through its binding, also after losing a region',
     '--schema',
     'app/=src/config.ts',
     '--',
-    ...app,
+    ...[...app, '--env', 'staging'],
   ]
   const child = spawn('node', args, { ...project, stdio: ['ignore', 'pipe', 'ignore'] })
   onTestFinished(() => void child.kill())
@@ -92,11 +97,17 @@ test('an app reads seeded data through its binding, also after losing a region',
   expect((await node([CLI, 'fault', 'kill', 'wnam'], project)).stdout).toMatch(/m1 +wnam +killed/)
   await expect.poll(read, { timeout: 120_000 }).toBe('hello denied')
 
-  const second = [CLI, 'dev', '--port', '0', '--data-dir', 'second', '--', 'true']
-  const stderr = expect.stringContaining('.wrangler/state/quorate already serves "store"')
+  const second = [CLI, 'dev', '--port', '0', '--data-dir', 'second', '-e', 'staging']
+  const stderr = expect.stringContaining('.wrangler/state/quorate already serves "store-staging"')
   await expect(node(second, project)).rejects.toMatchObject({ code: 1, stderr })
+  // A second app publishes its schema to the running cluster, and leaves that running.
+  const joining = [...second, '--schema', 'other/=src/config.ts', '--', 'sh', '-c', 'exit 7']
+  const stdout = expect.stringContaining('+ other/greeting')
+  await expect(node(joining, project)).rejects.toMatchObject({ code: 7, stdout, stderr })
+  expect(existsSync(join(project.cwd, 'second'))).toBe(false)
+  await expect.poll(read, { timeout: 120_000 }).toBe('hello denied')
 
-  const entry = join(project.cwd, 'registry/store')
+  const entry = join(project.cwd, 'registry/store-staging')
   expect(existsSync(entry)).toBe(true)
   expect(existsSync(join(project.cwd, '.wrangler/state/quorate/quorate.json'))).toBe(true)
   child.kill()
@@ -134,32 +145,34 @@ test("a root password turns bindings off, and the command's exit code is returne
 
 test('the Vite plugin keeps one cluster across a restart, and stops it with the server', async () => {
   const project = createProject()
-  // Cloudflare's plugin finds services in the registry of its own Miniflare, not in Wrangler's.
-  const registry = join(project.cwd, 'vite-registry')
-  const plugin = join(project.cwd, 'web/node_modules/@cloudflare/vite-plugin')
-  mkdirSync(join(plugin, 'node_modules'), { recursive: true })
-  writeFileSync(join(plugin, 'package.json'), '{}')
-  const miniflare = `exports.getDefaultDevRegistryPath = () => ${JSON.stringify(registry)}`
-  writeFileSync(join(plugin, 'node_modules/miniflare.js'), miniflare)
+  // Without these, Wrangler and Cloudflare's Vite plugin use different registries.
+  Object.assign(project.env, {
+    CLOUDFLARE_DEV_REGISTRY_PATH: undefined,
+    WRANGLER_REGISTRY_PATH: undefined,
+  })
+  mkdirSync(join(project.cwd, 'web'))
   const script = `import { existsSync } from 'node:fs'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { createServer } from 'vite'
+import { getDefaultDevRegistryPath } from 'miniflare'
+import { createServer, preview } from 'vite'
 import { quorate } from ${JSON.stringify(join(root, 'packages/cli/bin/vite.js'))}
 const schemas = { 'app/': '../src/config.ts' }
 const plugins = [quorate({ schemas, args: ['--port', '0', '--together', '--service', 'store'] })]
 const server = await createServer({ root: 'web', plugins, server: { host: '127.0.0.1', port: 0 } })
 await server.listen()
-server.printUrls()
 await server.restart()
-while (!existsSync('vite-registry/store')) await sleep(100)
-server.printUrls()
-await server.close()`
+console.log('registered:', existsSync(getDefaultDevRegistryPath() + '/store'))
+await server.close()
+const built = await preview({ root: 'web', plugins, appType: 'custom', preview: { port: 0 } })
+console.log('previewing:', existsSync(getDefaultDevRegistryPath() + '/store'))
+await built.close()`
   // The script exits only if the cluster has stopped.
   const { stdout, stderr } = await node(['--input-type=module', '-e', script], project)
   expect(stderr).toContain('The schema of app/ is now published')
+  expect(stdout).toMatch(/registered: true.*previewing: true/s)
   const urls = stdout.match(/(?<=Quorate: )\S+\/ui/g) ?? []
-  expect(urls.length).toBeGreaterThanOrEqual(2)
-  expect(new Set(urls).size).toBe(1)
+  // The last one is the preview's.
+  expect(urls.length).toBeGreaterThanOrEqual(3)
+  expect(new Set(urls.slice(0, -1)).size).toBe(1)
 }, 600_000)
 
 test.each([
