@@ -1,0 +1,52 @@
+/** Serves the public part of a configuration to browsers, with CORS and an ETag. */
+import { env } from 'cloudflare:workers'
+import { type Binding, connect } from '@quorate/client'
+import { z } from 'zod'
+
+const { QUORATE, ORIGINS } = env as { readonly QUORATE: Binding; readonly ORIGINS: string }
+
+// This schema is the allowlist: `z.object` drops every field and nested property that it does not
+// declare. `z.looseObject`, `z.record` and `z.any` would publish whatever is stored.
+const publicSettings = connect(QUORATE).config(
+  'app/',
+  z.object({
+    banner: z.string().default(''),
+    checkout: z.boolean().default(true),
+    support: z.object({ email: z.string() }).optional(),
+  }),
+  // What an isolate serves if it starts during an outage.
+  { fallback: { checkout: false } },
+)
+
+/** Hashes the content. A revision would also change with private fields, and reveal when. */
+async function etagOf(body: string): Promise<string> {
+  const hash = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(body))
+  return `"${btoa(String.fromCharCode(...new Uint8Array(hash, 0, 18)))}"`
+}
+
+export default {
+  async fetch(request: Request): Promise<Response> {
+    if (new URL(request.url).pathname !== '/settings') return new Response(null, { status: 404 })
+    if (request.method !== 'GET' && request.method !== 'HEAD')
+      return new Response(null, { status: 405, headers: { allow: 'GET, HEAD' } })
+
+    const headers = new Headers({ vary: 'Origin', 'cache-control': 'no-cache' })
+    const origin = request.headers.get('origin')
+    if (origin && ORIGINS.split(',').includes(origin))
+      headers.set('access-control-allow-origin', origin)
+
+    // Log the error instead of sending it, because it can name keys and values.
+    const snapshot = await publicSettings.snapshot().catch(console.error)
+    if (!snapshot) return new Response(null, { status: 503, headers })
+
+    const body = JSON.stringify(snapshot.value)
+    const etag = await etagOf(body)
+    headers.set('etag', etag)
+    if (!snapshot.stale) headers.set('cache-control', 'public, max-age=10')
+    // The header can be a list, and a proxy that compresses the response adds W/ to the tag.
+    if (request.headers.get('if-none-match')?.includes(etag))
+      return new Response(null, { status: 304, headers })
+    headers.set('content-type', 'application/json')
+    return new Response(body, { headers })
+  },
+}
