@@ -39,7 +39,13 @@ let onRequest: (request: IncomingMessage, response: ServerResponse) => unknown
 const server = createServer((request, response) => onRequest(request, response))
 
 /** Configures an example as the Worker `name`, which has an isolate and a port of its own. */
-function worker(name: string, example: string, vars: object, props?: object) {
+function worker(
+  name: string,
+  example: string,
+  vars: object,
+  props?: object,
+  source = read(example, 'index.ts'),
+) {
   const config = parse(read(example, 'wrangler.toml')) as unknown as {
     compatibility_date: string
     vars: object
@@ -49,7 +55,7 @@ function worker(name: string, example: string, vars: object, props?: object) {
   const { outputFiles } = buildSync({
     ...WORKER_BUILD_OPTIONS,
     conditions: ['@quorate/source', ...WORKER_BUILD_OPTIONS.conditions],
-    entryPoints: [join(root, 'examples', example, 'index.ts')],
+    stdin: { contents: source, loader: 'ts', resolveDir: root },
     write: false,
   })
   const modules = { 'worker.mjs': { type: 'esm', contents: outputFiles[0]?.text } }
@@ -107,6 +113,10 @@ beforeAll(async () => {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   remote = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const vars = { QUORATE_MEMBERS: 'm1,m2,m3', QUORATE_ROOT_PASSWORD: password }
+  // Without waitUntil, workerd ends a request at once when its caller disconnects.
+  const mortal = read('once', 'index.ts')
+    .replace('waitUntil(response)', '')
+    .replace('LOCK_TTL_SECONDS = 10', 'LOCK_TTL_SECONDS = 2')
   miniflare = new Miniflare({
     telemetry: { enabled: false },
     handleStructuredLogs: () => {},
@@ -115,6 +125,7 @@ beforeAll(async () => {
       worker('webhook', 'webhook', { WEBHOOK_URL: remote }),
       worker('webhook-all', 'webhook', { WEBHOOK_URL: remote, PREFIX: '' }, { user: 'root' }),
       ...['once', 'once-2'].map((name) => worker(name, 'once', { BILLING_URL: remote })),
+      worker('once-mortal', 'once', { BILLING_URL: remote }, undefined, mortal),
       ...['browser', 'browser-new'].map((name) =>
         worker(name, 'browser', { ORIGINS: `https://shop.example.com,${remote}` }),
       ),
@@ -295,6 +306,16 @@ describe('once', () => {
     // The stalled run fails instead if a keepalive has noticed the expiry first.
     expect(await stalled).toBeOneOf([{ invoice: 1 }, 503])
     expect(await invoice('d')).toEqual({ invoice: 1 })
+  })
+
+  test('a waiter takes over from a holder that dies', async () => {
+    const [held, caller] = [holdNextRequest(), new AbortController()]
+    const holder = invoice('f', 'once-mortal', caller.signal)
+    const response = await held
+    const waiter = invoice('f')
+    caller.abort()
+    await Promise.all([expect(holder).rejects.toThrow(), once(response, 'close')])
+    expect(await waiter).toEqual({ invoice: 1 })
   })
 
   test('the work finishes if its caller disconnects', async () => {
