@@ -113,10 +113,16 @@ beforeAll(async () => {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   remote = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const vars = { QUORATE_MEMBERS: 'm1,m2,m3', QUORATE_ROOT_PASSWORD: password }
-  // Without waitUntil, workerd ends a request at once when its caller disconnects.
-  const mortal = read('once', 'index.ts')
+  // This variant ends its request during the work, as soon as the server responds to a GET.
+  const early = read('once', 'index.ts').replace('return response\n', `return fetch('${remote}')\n`)
+  // Without waitUntil, workerd then cancels the work and the lock's keepalives.
+  const mortal = early
     .replace('waitUntil(response)', '')
     .replace('LOCK_TTL_SECONDS = 10', 'LOCK_TTL_SECONDS = 2')
+    .replace('AbortSignal.timeout(20_000)', '')
+  /** Returns an example that waits for a response from the server before it takes its lock. */
+  const paused = (example: string) =>
+    read(example, 'index.ts').replace('await using lock', `await fetch('${remote}'); $&`)
   miniflare = new Miniflare({
     telemetry: { enabled: false },
     handleStructuredLogs: () => {},
@@ -125,7 +131,10 @@ beforeAll(async () => {
       worker('webhook', 'webhook', { WEBHOOK_URL: remote }),
       worker('webhook-all', 'webhook', { WEBHOOK_URL: remote, PREFIX: '' }, { user: 'root' }),
       ...['once', 'once-2'].map((name) => worker(name, 'once', { BILLING_URL: remote })),
+      worker('once-early', 'once', { BILLING_URL: remote }, undefined, early),
       worker('once-mortal', 'once', { BILLING_URL: remote }, undefined, mortal),
+      worker('once-paused', 'once', { BILLING_URL: remote }, undefined, paused('once')),
+      worker('webhook-paused', 'webhook', { WEBHOOK_URL: remote }, undefined, paused('webhook')),
       ...['browser', 'browser-new'].map((name) =>
         worker(name, 'browser', { ORIGINS: `https://shop.example.com,${remote}` }),
       ),
@@ -222,8 +231,12 @@ describe('webhook', () => {
 
   test('overlapping runs send nothing twice', async () => {
     for (const message of ['a', 'b', 'c']) await change(message)
+    const held = holdNextRequest()
+    const late = run('webhook-paused')
+    const pause = await held
     const outcomes = await Promise.all(Array.from({ length: 5 }, () => run()))
-    expect(outcomes).toEqual(Array(5).fill('ok'))
+    pause.end()
+    expect([...outcomes, await late]).toEqual(Array(6).fill('ok'))
     expect(messages()).toEqual(['a', 'b', 'c'])
   })
 
@@ -266,8 +279,8 @@ describe('webhook', () => {
 describe('once', () => {
   /** The idempotency keys of the requests that the billing service has completed. */
   let billed: unknown[]
-  const invoice = async (order: string, name = 'once', signal: AbortSignal | null = null) => {
-    const response = await call(name, `/invoices/${order}`, { method: 'POST', signal })
+  const invoice = async (order: string, name = 'once') => {
+    const response = await call(name, `/invoices/${order}`, { method: 'POST' })
     return response.ok ? response.json() : response.status
   }
 
@@ -278,9 +291,13 @@ describe('once', () => {
   })
 
   test('callers in two isolates share one run, until its result expires', async () => {
+    const held = holdNextRequest()
+    const late = invoice('a', 'once-paused')
+    const pause = await held
     const callers = Array.from({ length: 30 }, (_, i) => invoice('a', i % 2 ? 'once' : 'once-2'))
     expect(await Promise.all(callers)).toEqual(Array(30).fill({ invoice: 1 }))
-    expect([await invoice('a'), await invoice('b')]).toEqual([{ invoice: 1 }, { invoice: 2 }])
+    pause.end()
+    expect([await late, await invoice('b')]).toEqual([{ invoice: 1 }, { invoice: 2 }])
     await inject({ do: 'advance', ms: 24 * 3600_000 + 1000 })
     expect(await invoice('a')).toEqual({ invoice: 3 })
     expect(billed).toEqual(['invoice-a', 'invoice-b', 'invoice-a'])
@@ -308,26 +325,25 @@ describe('once', () => {
     expect(await invoice('d')).toEqual({ invoice: 1 })
   })
 
+  /** Starts the work and ends its request. Resolves to the billing service's pending response. */
+  async function abandon(order: string, name: string): Promise<ServerResponse | undefined> {
+    const held = Promise.all([holdNextRequest(), holdNextRequest()])
+    const request = invoice(order, name)
+    const responses = await held
+    responses.find(({ req }) => req.method === 'GET')?.end('{}')
+    await request
+    return responses.find(({ req }) => req.method === 'POST')
+  }
+
   test('a waiter takes over from a holder that dies', async () => {
-    const [held, caller] = [holdNextRequest(), new AbortController()]
-    const holder = invoice('f', 'once-mortal', caller.signal)
-    const response = await held
-    const waiter = invoice('f')
-    caller.abort()
-    await Promise.all([expect(holder).rejects.toThrow(), once(response, 'close')])
-    expect(await waiter).toEqual({ invoice: 1 })
+    await abandon('e', 'once-mortal')
+    expect(await invoice('e')).toEqual({ invoice: 1 })
   })
 
-  test('the work finishes if its caller disconnects', async () => {
-    const [held, caller] = [holdNextRequest(), new AbortController()]
-    const first = invoice('e', 'once', caller.signal)
-    const response = await held
-    caller.abort()
-    await expect(first).rejects.toThrow()
-    // A round trip through workerd gives it time to notice the disconnect.
-    await invoice('other')
-    response.end('{"invoice":"first"}')
-    expect(await invoice('e', 'once-2')).toEqual({ invoice: 'first' })
+  test('the work finishes after its request has ended', async () => {
+    const response = await abandon('f', 'once-early')
+    response?.end('{"invoice":"first"}')
+    expect(await invoice('f')).toEqual({ invoice: 'first' })
   })
 })
 
