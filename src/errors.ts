@@ -351,7 +351,6 @@ export const Errors = {
     'etcdserver: too many requests',
     'tooManyRequests',
   ),
-  timeoutLeaderFail: timeoutFactory('possibly due to previous leader failure'),
   timeoutConnectionLost: timeoutFactory('possibly due to connection lost'),
   timeoutWaitApplied: timeoutFactory('waiting for the applied index took too long'),
   // An exception can interrupt a write at any point.

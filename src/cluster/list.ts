@@ -249,7 +249,10 @@ function applyDeletionRound(
   return { ...cluster, objects, attempts, next }
 }
 
-function sameInitialMembers(a: readonly InitialMember[], b: readonly InitialMember[]): boolean {
+export function sameInitialMembers(
+  a: readonly InitialMember[],
+  b: readonly InitialMember[],
+): boolean {
   return (
     a.length === b.length &&
     a.every((member, i) => member.name === b[i]?.name && member.region === b[i]?.region)

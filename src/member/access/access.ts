@@ -242,7 +242,7 @@ export class Access {
   }
 }
 
-function throwIfDenied(result: AuthResult): void {
+export function throwIfDenied(result: AuthResult): void {
   const error = authResultToError(result)
   if (error !== null) throw error
 }

@@ -1,6 +1,6 @@
 /** Handles etcd's Auth service, and the internal calls that the edge uses to verify passwords. */
 
-import { ANONYMOUS_PRINCIPAL, AuthResult, authResultToError, ROOT } from '../../auth/index.ts'
+import { ANONYMOUS_PRINCIPAL, AuthResult, ROOT } from '../../auth/index.ts'
 import { EMPTY, textOf } from '../../base/bytes.ts'
 import { invariant } from '../../base/invariant.ts'
 import { LoginRateLimiter } from '../../base/rate-limiter.ts'
@@ -12,7 +12,7 @@ import { MAX_USER_NAME_BYTES, USER_LOGIN_BURST, USER_LOGINS_PER_SECOND } from '.
 import type { Clock, Random } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { decodeMessage } from '../../proto/wire.ts'
-import type { Credentials } from '../access/access.ts'
+import { type Credentials, throwIfDenied } from '../access/access.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { CallResponse, Reply } from '../turn/reply.ts'
 import type { IncomingCall } from './call-meter.ts'
@@ -210,9 +210,4 @@ export class AuthCalls {
       ...(user === null ? {} : { password: user.password, noPassword: user.noPassword }),
     }).finish()
   }
-}
-
-function throwIfDenied(result: AuthResult): void {
-  const error = authResultToError(result)
-  if (error !== null) throw error
 }

@@ -3,6 +3,7 @@
  * documents.
  */
 import type { EtcdError } from '../../errors.ts'
+import { isSpace } from './syntax.ts'
 
 const BUFFER_SLACK_BYTES = 1024
 const QUOTE = 0x22
@@ -11,10 +12,6 @@ const OPEN_BRACE = 0x7b
 const OPEN_BRACKET = 0x5b
 const CLOSE_BRACE = 0x7d
 const CLOSE_BRACKET = 0x5d
-
-function isSpace(c: number): boolean {
-  return c === 0x20 || c === 0x0a || c === 0x0d || c === 0x09
-}
 
 /** Buffers the incomplete document and tracks how much of it has been scanned. */
 export class JsonSplitter {

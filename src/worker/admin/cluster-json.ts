@@ -1,5 +1,5 @@
 /** The JSON formats of the admin API for clusters. */
-import type { ClusterRecord, DeletedCluster, InitialMember } from '../../cluster/list.ts'
+import type { ClusterRecord, DeletedCluster } from '../../cluster/list.ts'
 import { isName } from '../../cluster/names.ts'
 import {
   AUTO_REGION,
@@ -120,16 +120,6 @@ export function resolvePlacement(
 
 function memberName(_: unknown, i: number): string {
   return `m${i + 1}`
-}
-
-export function sameInitialMembers(
-  a: readonly InitialMember[],
-  b: readonly InitialMember[],
-): boolean {
-  return (
-    a.length === b.length &&
-    a.every((member, i) => member.name === b[i]?.name && member.region === b[i]?.region)
-  )
 }
 
 export function invalidSpec(message: string): EtcdError {

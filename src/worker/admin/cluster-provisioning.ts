@@ -3,7 +3,7 @@
  * mark it as ready. A retry resumes where an earlier attempt stopped.
  */
 import { EMPTY } from '../../base/bytes.ts'
-import type { ClusterRecord, ListChange } from '../../cluster/list.ts'
+import { type ClusterRecord, type ListChange, sameInitialMembers } from '../../cluster/list.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { parseRegion } from '../../cluster/regions.ts'
 import { Code, EtcdError } from '../../errors.ts'
@@ -22,13 +22,7 @@ import {
 } from '../routing/cluster-locations.ts'
 import { bootstrapAuth, isAuthEnabled, removeRootPasswordHash } from '../service/authenticate.ts'
 import type { Admin } from './authorize.ts'
-import {
-  type ClusterSpec,
-  invalidSpec,
-  isEmptySpec,
-  resolvePlacement,
-  sameInitialMembers,
-} from './cluster-json.ts'
+import { type ClusterSpec, invalidSpec, isEmptySpec, resolvePlacement } from './cluster-json.ts'
 import { changeList, findClusters, throwIfError } from './cluster-list-calls.ts'
 
 export type ClustersEnv = GateEnv & IdentityEnv & PasswordEnv & InitialMembersEnv
