@@ -151,6 +151,7 @@ const SHARED = [
   'src/backup/hashkv.ts',
   'src/backup/status.ts',
   'src/base/billing.ts',
+  'src/base/users.ts',
   'src/base/vitals.ts',
   'src/cluster/names.ts',
   'src/cluster/regions.ts',

@@ -42,9 +42,9 @@ export interface Quorate {
   readonly binding: EmbeddedBinding
   /**
    * Serves etcd's API to external clients. Access is configured the same way as in a standalone
-   * deployment.
+   * deployment. Pass the request's `ctx` to let people sign in with Cloudflare Access.
    */
-  readonly fetch: (request: Request) => Promise<Response>
+  readonly fetch: (request: Request, ctx?: object) => Promise<Response>
 }
 
 export interface EmbeddedBinding {

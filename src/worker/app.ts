@@ -30,11 +30,15 @@ import { resolveTarget, splitURL } from './http/target.ts'
 import { checkRootPasswordLength, isAuthRequired } from './identity/access-mode.ts'
 import type { ClientAddress } from './identity/client-address.ts'
 import { assertedAddress, CLIENT_HEADER, clientAddress } from './identity/client-address.ts'
+import type { AccessContext } from './identity/cloudflare-access.ts'
 import { toEtcdError } from './logging/log.ts'
 import { type EdgeEnv, PATHS, Router } from './routes.ts'
 import { countRequest } from './transport/edge-counts.ts'
 
-type WaitUntil = Pick<ExecutionContext, 'waitUntil'>
+/** The part of the Worker's `ctx` that the edge uses. */
+export interface EdgeContext extends Pick<ExecutionContext, 'waitUntil'> {
+  readonly access?: AccessContext | undefined
+}
 
 export class App<E extends EdgeEnv> {
   readonly #ports: EdgePorts<E>
@@ -46,7 +50,7 @@ export class App<E extends EdgeEnv> {
   }
 
   /** Never rejects: an exception becomes an error response. */
-  async fetch(request: Request, env: E, ctx?: WaitUntil): Promise<Response> {
+  async fetch(request: Request, env: E, ctx?: EdgeContext): Promise<Response> {
     const headers = new RequestHeaders(request.headers)
     const trace = new Trace(headers.get('traceparent'))
     let context: RequestContext<E> | null = null
@@ -80,7 +84,7 @@ export class App<E extends EdgeEnv> {
       trace,
     }: Pick<RequestContext<E>, 'request' | 'headers' | 'env' | 'trace'>,
     asserted: ClientAddress | null,
-    ctx: WaitUntil | undefined,
+    ctx: EdgeContext | undefined,
   ): RequestContext<E> | Response {
     const { method, url } = request
     const { authority, path } = splitURL(url)
@@ -120,6 +124,7 @@ export class App<E extends EdgeEnv> {
       owner: memoryOwner({ target, network, authRequired }, DEFAULT_OPTIONS),
       request,
       headers,
+      access: ctx?.access,
       path: decodePath(resolved.path),
     }
   }

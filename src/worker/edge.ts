@@ -1,7 +1,7 @@
 /** Connects the edge to the members. */
 
 import { scheduledBackups } from './admin/backups.ts'
-import { App } from './app.ts'
+import { App, type EdgeContext } from './app.ts'
 import type { EdgePorts } from './context/context.ts'
 import type { MemberClient, Target } from './context/contract.ts'
 import type { Pages } from './http/pages.ts'
@@ -27,8 +27,7 @@ export const ports: EdgePorts<Env> = {
 export function createEdge(pages?: Pages) {
   const app = new App<Env>(ports, pages)
   return {
-    fetch: (request: Request, env: Env, ctx?: Pick<ExecutionContext, 'waitUntil'>) =>
-      app.fetch(request, env, ctx),
+    fetch: (request: Request, env: Env, ctx?: EdgeContext) => app.fetch(request, env, ctx),
     scheduled(controller, env, ctx) {
       const caller = {
         env,

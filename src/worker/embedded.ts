@@ -4,6 +4,7 @@
  * the same as in Quorate's wrangler.toml.
  */
 import { waitUntil } from 'cloudflare:workers'
+import type { EdgeContext } from './app.ts'
 import {
   type BindingCallOptions,
   type BindingProps,
@@ -32,7 +33,7 @@ export interface Quorate {
   /** Pass this to `connect` from @quorate/client. Calls go straight to the members. */
   readonly binding: EmbeddedBinding
   /** Serves etcd's HTTP API. Access control is the same as for a standalone deployment. */
-  readonly fetch: (request: Request) => Promise<Response>
+  readonly fetch: (request: Request, ctx?: object) => Promise<Response>
 }
 
 export interface EmbeddedBinding {
@@ -90,13 +91,13 @@ export function createQuorate(env: Env, options: QuorateOptions = {}): Quorate {
       scope: () => Promise.resolve(bindingScope(binding)),
       fetch: (_, init) => openBindingSession(binding, init?.cf),
     },
-    fetch: async (request) => {
+    fetch: async (request, { access }: Pick<EdgeContext, 'access'> = {}) => {
       const url = new URL(request.url)
       const inner = stripMount(url.pathname, path)
       if (inner === null) return new Response('404 page not found\n', { status: 404 })
       url.pathname = inner
       const unmounted = path === '' ? request : new Request(url, request)
-      const response = await edgeWith(dashboard).fetch(unmounted, env, ctx)
+      const response = await edgeWith(dashboard).fetch(unmounted, env, { ...ctx, access })
       return rewriteRedirect(response, url, path)
     },
   }

@@ -32,7 +32,7 @@ import { postStream } from './gateway/streams.ts'
 import { postUnary } from './gateway/unary.ts'
 import type { Pages } from './http/pages.ts'
 import { pageResponse } from './http/pages.ts'
-import type { RequestContext } from './http/request-context.ts'
+import { type RequestContext, signedInUser } from './http/request-context.ts'
 import {
   gatewayError,
   httpErrorResponse,
@@ -147,14 +147,19 @@ function noRoute({ request, headers, path }: Context, pages: Pages): Response {
   return path.startsWith('/v3/') ? gatewayError(Code.NotFound) : pageNotFound()
 }
 
-function version({ authRequired }: Context): Response {
+async function version(context: Context): Promise<Response> {
   const versions = {
     etcdserver: ETCD_VERSION,
     etcdcluster: ETCD_CLUSTER_VERSION,
     storage: ETCD_STORAGE_VERSION,
   }
-  const access = authRequired ? { 'quorate-auth-required': 'true' } : {}
-  return jsonResponse(versions, { 'quorate-version': QUORATE_VERSION, ...access })
+  const user = await signedInUser(context)
+  return jsonResponse(versions, {
+    'quorate-version': QUORATE_VERSION,
+    ...(context.authRequired && { 'quorate-auth-required': 'true' }),
+    // This tells the dashboard who is signed in.
+    ...(user !== null && { 'quorate-access-user': user, 'cache-control': 'no-store' }),
+  })
 }
 
 /** Restricts a handler to the deployment's admin (admin/authorize.ts). */

@@ -16,6 +16,7 @@ import type {
   MemberClient,
   Target,
 } from '../../src/worker/context/contract.ts'
+import type { AccessContext } from '../../src/worker/identity/cloudflare-access.ts'
 import type { RoutingScope } from '../../src/worker/routing/caller.ts'
 import { clusterClient } from '../../src/worker/routing/cluster-client.ts'
 import { createCluster, initialMemberClient } from '../../src/worker/routing/cluster-creation.ts'
@@ -51,6 +52,14 @@ export function withToken(token: string): Record<string, string> {
   return { authorization: token }
 }
 
+/** The audience tag of the tests' Access application. */
+export const AUDIENCE = 'audience'
+
+/** Returns the `ctx.access` of a request that Cloudflare Access has authenticated. */
+export function signedIn(email: unknown, aud = AUDIENCE): AccessContext {
+  return { aud, getIdentity: async () => ({ email }) }
+}
+
 /** A batch of calls that the edge is about to send to a Durable Object. */
 export interface OutgoingBatch {
   readonly object: string
@@ -79,6 +88,8 @@ export class Deployment {
     null
   /** The value of `request.cf` on incoming requests. */
   cf: object | undefined
+  /** The value of `ctx.access` on incoming requests. */
+  access: AccessContext | undefined
   /** The edge's calls before routing, which excludes lookups and retries. */
   readonly calls: ClientCall[] = []
   /** Intercepts each call in `calls`. Calling `route` sends it on to the members. */
@@ -231,10 +242,10 @@ export class Deployment {
    * Sends a request to the edge. Rejects if a member crashed unexpectedly, which the edge would
    * otherwise treat as a lost connection.
    */
-  async fetch(path: string, init: RequestInit = {}): Promise<Response> {
+  async fetch(path: string, init: RequestInit = {}, access = this.access): Promise<Response> {
     const request = new Request(path.startsWith('http') ? path : `${this.host}${path}`, init)
     if (this.cf !== undefined) Object.defineProperty(request, 'cf', { value: this.cf })
-    const response = await this.#app.fetch(request, this.env)
+    const response = await this.#app.fetch(request, this.env, { waitUntil: () => {}, access })
     if (this.#crash !== null) throw this.#crash
     return response
   }

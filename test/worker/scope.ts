@@ -50,5 +50,6 @@ export function testBudget(bytes = MEMORY_BUDGET_BYTES): MemoryBudget {
 /** Returns the same context as `testContext`, for an HTTP request. */
 export function testRequest(ports: EdgePorts<object>, request: Request): RequestContext<object> {
   const { pathname: path } = new URL(request.url)
-  return { ...testContext(ports), request, headers: new RequestHeaders(request.headers), path }
+  const headers = new RequestHeaders(request.headers)
+  return { ...testContext(ports), request, headers, path, access: undefined }
 }

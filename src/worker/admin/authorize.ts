@@ -100,7 +100,7 @@ export async function authorizeAdmin<E extends GateEnv & IdentityEnv>(
   if (context.authRequired)
     return CLUSTER_ROOT_CALLS.includes(call)
       ? authorizeClusterRoot(call, context)
-      : adminChallenge()
+      : adminChallenge(context.headers)
   const root: RequiredRoot = ADMIN_CALLS[call]
   if (root === 'anyone') return ANONYMOUS
   try {
@@ -131,7 +131,7 @@ async function authorizeClusterRoot<E extends IdentityEnv>(
     return ANONYMOUS
   } catch (e) {
     if (!(e instanceof EtcdError)) throw e
-    return e.code === Code.Unavailable ? httpErrorResponse(e) : adminChallenge()
+    return e.code === Code.Unavailable ? httpErrorResponse(e) : adminChallenge(context.headers)
   }
 }
 

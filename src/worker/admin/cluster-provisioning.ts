@@ -94,8 +94,7 @@ export function provisionCluster<E extends ClustersEnv, T>(
 
 /** Creates the root user and enables auth, if the deployment requires authentication. */
 export async function setUpAuth<E extends ClustersEnv>(context: RequestContext<E>): Promise<void> {
-  if (context.authRequired)
-    throwIfError(await bootstrapAuth(context, context.env.QUORATE_ROOT_PASSWORD ?? ''))
+  if (context.authRequired) throwIfError(await bootstrapAuth(context))
 }
 
 /** Returns generation 0 of the default cluster. Throws an EtcdError if `spec` contradicts it. */

@@ -5,6 +5,7 @@
  */
 
 import { EMPTY } from '../../base/bytes.ts'
+import { emailUser } from '../../base/users.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import type { MemoryEnv } from '../../durable/memory.ts'
 import { isolateMemory } from '../../durable/memory.ts'
@@ -154,7 +155,7 @@ function requestScope<E extends BindingEnv>(
   trace: Trace,
 ): RequestScope<E> {
   const authRequired = isAuthRequired(env)
-  const bound = parseRestrictions(props, authRequired)
+  const bound = parseRestrictions(props, env)
   const { target, verified } = bound
   return {
     env,
@@ -181,7 +182,8 @@ function requestScope<E extends BindingEnv>(
  * Converts props to a binding's restrictions. Throws an EtcdError if they are invalid or lack a
  * required user.
  */
-function parseRestrictions(props: BindingProps, authRequired: boolean): BindingRestrictions {
+function parseRestrictions(props: BindingProps, env: BindingEnv): BindingRestrictions {
+  const authRequired = isAuthRequired(env)
   const problem = validateProps(props)
   if (problem !== null)
     throw new EtcdError(Code.PermissionDenied, `quorate: invalid binding props: ${problem}`)
@@ -190,6 +192,9 @@ function parseRestrictions(props: BindingProps, authRequired: boolean): BindingR
     throw bindingRejected(
       "this deployment requires authentication. Set user in the binding's props",
     )
+  // Otherwise whoever owns that address could sign in with the binding's permissions.
+  if (env.QUORATE_ACCESS_AUD && emailUser(user) !== null)
+    throw bindingRejected('email addresses are reserved for Cloudflare Access. Use another user')
   return {
     target: { cluster, member: null },
     // As with a certificate, the user is checked against the current auth revision.

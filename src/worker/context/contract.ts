@@ -16,7 +16,7 @@ export interface Target {
 }
 
 /** How the edge established the caller's identity. `schedule` is the edge's own cron trigger. */
-export type VerifiedBy = 'jwt' | 'certificate' | 'binding' | 'schedule'
+export type VerifiedBy = 'jwt' | 'certificate' | 'access' | 'binding' | 'schedule'
 
 /** A user whose identity the edge has verified. */
 export interface VerifiedUser {

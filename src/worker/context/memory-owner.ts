@@ -1,7 +1,8 @@
 /**
  * Finds a caller's account (base/accounts.ts). A JWT or a binding names its cluster and user. A
- * simple token or a certificate counts only after a member of the target cluster has accepted it,
- * because a caller can invent tokens and cluster names. Until then, its network is charged.
+ * simple token, a certificate or an Access identity counts only after a member of the target
+ * cluster has accepted it, because a caller can invent tokens and cluster names. Until then, its
+ * network is charged.
  */
 import { ANONYMOUS_POOL, UNVERIFIED_POOL, userOwner } from '../../base/accounts.ts'
 import { clusterOfPrefix } from '../../cluster/names.ts'
@@ -30,7 +31,7 @@ export function memoryOwner(
   credentials: Credentials,
 ): Owner {
   const { verified } = credentials
-  if (verified && verified.by !== 'certificate')
+  if (verified && !needsAdmission(verified))
     return userOwner(clusterOfPrefix(verified.cluster ?? target.cluster), verified.user)
   const key = credentialKey(target.cluster, credentials)
   const known = key === null ? undefined : users.get(key)
@@ -54,5 +55,10 @@ export function rememberUser(cluster: string, credentials: Credentials, user: st
 
 function credentialKey(cluster: string, { token, verified }: Credentials): string | null {
   if (token) return `${cluster} token ${token}`
-  return verified?.by === 'certificate' ? `${cluster} certificate ${verified.user}` : null
+  return verified && needsAdmission(verified) ? `${cluster} user ${verified.user}` : null
+}
+
+/** Reports whether the identity comes from a third party, so that the cluster may not know it. */
+function needsAdmission({ by }: VerifiedUser): boolean {
+  return by === 'certificate' || by === 'access'
 }

@@ -140,7 +140,10 @@ export function checkHostAccess(
 ): EtcdError | null {
   const host = classifyHost(authority)
   if (host === null) return new EtcdError(Code.InvalidArgument, 'quorate: invalid Host header')
-  if (env.QUORATE_OPEN === 'true') return null
+  if (env.QUORATE_OPEN === 'true')
+    return env.QUORATE_ACCESS_AUD
+      ? accessDenied('QUORATE_OPEN would bypass QUORATE_ACCESS_AUD. Remove one of them')
+      : null
   if (host === 'loopback') return checkLoopbackAccess(request, env)
   if (hasRootPassword(env)) return null
   const hint =

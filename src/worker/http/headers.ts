@@ -92,13 +92,13 @@ function token(headers: HeaderLookup): string | null {
 
 /**
  * Returns the token of a WebSocket request. Browsers cannot add headers to one, so the token comes
- * in the subprotocol `Bearer, <token>` or in the `token` cookie. The cookie is ignored for
+ * in the subprotocol `Bearer, <token>` or in the `token` cookie. Set `ignoresCookie` for
  * cross-origin requests, because browsers send it on behalf of any page. The response must echo
  * `protocol`.
  */
 export function socketToken(
   headers: HeaderLookup,
-  isCrossOrigin: boolean,
+  ignoresCookie: boolean,
 ): { readonly token: string | null; readonly protocol: string | null } {
   const [scheme, offered] = (headers.get('sec-websocket-protocol') ?? '')
     .split(',')
@@ -106,7 +106,7 @@ export function socketToken(
   // A browser closes the socket unless the response echoes the protocol, even without a token.
   const protocol = scheme === 'Bearer' ? scheme : null
   if (protocol !== null && offered) return { token: bareToken(offered), protocol }
-  if (isCrossOrigin) return { token: null, protocol }
+  if (ignoresCookie) return { token: null, protocol }
   const cookie = /(?:^|;\s*)token=([^;]*)/.exec(headers.get('cookie') ?? '')?.[1]
   return { token: cookie ? bareToken(cookie) : null, protocol }
 }

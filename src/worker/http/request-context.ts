@@ -5,6 +5,7 @@ import { RPCS } from '../../etcd/generated/rpcs.ts'
 import type { Owner } from '../../ports.ts'
 import type { CallContext, CallOptions, RequestScope } from '../context/context.ts'
 import { certificateUser } from '../identity/certificate.ts'
+import { type AccessContext, accessUser } from '../identity/cloudflare-access.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
 import { certificateIdentity, identifyToken, identityAtStart } from '../identity/identity.ts'
 import { admitCaller } from '../service/accounts.ts'
@@ -18,6 +19,8 @@ import type { RequestHeaders } from './request-headers.ts'
 export interface RequestContext<E = unknown> extends RequestScope<E> {
   readonly request: Request
   readonly headers: RequestHeaders
+  /** Set if Cloudflare Access authenticated the request. Read it with `signedInUser`. */
+  readonly access: AccessContext | undefined
   /** The path without the prefix that named the target. Empty if there is only the prefix. */
   readonly path: string
   /** The account of the caller's network, until the caller has been authenticated. */
@@ -54,6 +57,15 @@ export async function readCallOptions(
   return options
 }
 
+/**
+ * Returns the user that is signed in with Cloudflare Access, or null. A browser sends Access's
+ * cookie on behalf of any page, so a cross-origin request has no such user. Neither has an open
+ * deployment, whose members would admit a name that is not a user.
+ */
+export async function signedInUser(http: RequestContext<IdentityEnv>): Promise<string | null> {
+  return http.authRequired && !isCrossOrigin(http) ? accessUser(http.access, http.env) : null
+}
+
 async function identifyCaller(
   http: RequestContext<IdentityEnv>,
   isSocket: boolean,
@@ -64,7 +76,10 @@ async function identifyCaller(
   let options = callOptions(headers)
   checkBinary(headers)
   if (authRequired) options = { ...options, authRequired: true }
-  const token = options.token ?? (isSocket ? socketToken(headers, isCrossOrigin(http)).token : null)
+  // A sibling subdomain can set the `token` cookie, so it must not replace an Access identity.
+  const token =
+    options.token ??
+    (isSocket ? socketToken(headers, isCrossOrigin(http) || isBehindAccess(http)).token : null)
   if (token !== null)
     return { ...options, ...identityAtStart(await identifyToken(token, http, isLogin)) }
   const user = certificateUser(http.request, http.env)
@@ -72,6 +87,12 @@ async function identifyCaller(
   // because a browser presents it on behalf of any page.
   if (user !== null && !http.isLoopback && !isCrossOrigin(http))
     return { ...options, verified: certificateIdentity(user) }
-  if (authRequired && !isLogin) throw Errors.userEmpty()
-  return options
+  if (!authRequired || isLogin) return options
+  const person = await signedInUser(http)
+  if (person === null) throw Errors.userEmpty()
+  return { ...options, verified: { ...certificateIdentity(person), by: 'access' } }
+}
+
+function isBehindAccess({ access, env }: RequestContext<IdentityEnv>): boolean {
+  return access !== undefined && access.aud === env.QUORATE_ACCESS_AUD
 }

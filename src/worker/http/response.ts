@@ -95,10 +95,14 @@ export function httpErrorResponse(
   })
 }
 
-/** Returns the response that challenges an admin API caller for the root password. */
-export function adminChallenge(): Response {
+/**
+ * Returns the response that challenges an admin API caller for the root password. A script can send
+ * `X-Requested-With` to keep the browser from showing its own password prompt.
+ */
+export function adminChallenge(headers: HeaderLookup): Response {
   const response = httpErrorResponse(Errors.ownerRequired())
-  response.headers.set('www-authenticate', 'Basic realm="quorate", charset="UTF-8"')
+  if (headers.get('x-requested-with') === null)
+    response.headers.set('www-authenticate', 'Basic realm="quorate", charset="UTF-8"')
   return response
 }
 

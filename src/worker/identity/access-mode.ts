@@ -7,9 +7,11 @@ export interface GateEnv {
   readonly QUORATE_OPEN?: string
   /**
    * A secret. It grants access to the admin API, and is root's password in the clusters created
-   * with it. All other clients need a token.
+   * with one. All other clients need a token.
    */
   readonly QUORATE_ROOT_PASSWORD?: string
+  /** The audience tag of the Cloudflare Access application whose users are signed in. */
+  readonly QUORATE_ACCESS_AUD?: string
 }
 
 export function hasRootPassword(env: GateEnv): boolean {

@@ -4,11 +4,12 @@ import { Errors } from '../../errors.ts'
 import { MAX_TOKEN_CHARS, MAX_USER_NAME_BYTES } from '../../limits.ts'
 import { authRevision } from '../../types.ts'
 import type { CallerIdentity, CallOptions, RequestScope } from '../context/context.ts'
+import type { GateEnv } from './access-mode.ts'
 import { assertedUser, type CertificateEnv, isCertificateAssertion } from './certificate.ts'
 import { type JwtEnv, usesJwt, verifyJwt } from './jwt.ts'
 
 /** The configuration of all authentication methods. */
-export type IdentityEnv = JwtEnv & CertificateEnv
+export type IdentityEnv = JwtEnv & CertificateEnv & GateEnv
 
 /** The format of simple tokens, which members issue. */
 const TOKEN = /^[A-Za-z]{16}\.[1-9]\d{0,15}$/

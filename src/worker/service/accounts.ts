@@ -8,7 +8,7 @@ import {
   userOfPrincipal,
   userOwner,
 } from '../../base/accounts.ts'
-import { Code } from '../../errors.ts'
+import { Code, Errors } from '../../errors.ts'
 import { decode, encode } from '../../etcd/codec.ts'
 import { MAX_ROUTING_CACHE_ENTRIES, RESERVATION_TOUCH_MS } from '../../limits.ts'
 import type { Owner } from '../../ports.ts'
@@ -32,8 +32,13 @@ export async function admitCaller(scope: RequestScope, options: CallOptions): Pr
   if (owner.pool !== UNVERIFIED_POOL) return owner
   const client = scope.ports.client(scope.target, { ...scope, owner })
   const response = await requestAdmission('anyone', client, { ...options, minRevision: 0 })
-  if (response.code === Code.Unauthenticated)
+  const isFromAccess = options.verified?.by === 'access'
+  const isUnknown = isFromAccess && response.code === Code.PermissionDenied
+  if (response.code === Code.Unauthenticated || isUnknown) {
     await audit(scope, { change: 'check_credentials' }, authMethodOf(options), async () => response)
+    // A person without a user gets the same error as an anonymous caller, in any cluster.
+    if (isFromAccess) throw Errors.userEmpty()
+  }
   bodyOrThrow(response)
   return userOwner(scope.target.cluster, response.user ?? '')
 }

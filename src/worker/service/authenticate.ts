@@ -3,7 +3,7 @@
 import { base64 } from '../../base/base64.ts'
 import { EMPTY, equalBytes } from '../../base/bytes.ts'
 import { LoginRateLimiter } from '../../base/rate-limiter.ts'
-import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
+import { ROOT_PASSWORD_REFERENCE } from '../../base/users.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { decode, encode } from '../../etcd/codec.ts'
 import {
@@ -29,12 +29,7 @@ import type { GateEnv } from '../identity/access-mode.ts'
 import { hasRootPassword } from '../identity/access-mode.ts'
 import { whenNotBusy } from '../identity/auth-queue.ts'
 import { type JwtEnv, signJwt, usesJwt } from '../identity/jwt.ts'
-import {
-  checkPassword,
-  hashPassword,
-  type PasswordEnv,
-  timingSafeEqual,
-} from '../identity/password.ts'
+import { checkPassword, type PasswordEnv, timingSafeEqual } from '../identity/password.ts'
 import { attemptDigest, rememberWrong, wasWrong } from '../identity/wrong-passwords.ts'
 import { audit, describeChange } from '../logging/audit.ts'
 import { bodyOrThrow, buildCall, callMember, responseError } from './members.ts'
@@ -54,12 +49,7 @@ const ROOT = 'root'
 /** The largest login request that may be queued. Any valid name and password fit. */
 const MAX_WAITING_LOGIN_BYTES = 4096
 
-/**
- * A placeholder stored as root's password hash in a named cluster. It means that root logs in with
- * the deployment's root password. The real hash is not stored, because any cluster admin could take
- * a snapshot and crack it offline.
- */
-const ROOT_PASSWORD_REFERENCE = new TextEncoder().encode('$quorate-owner$')
+const REFERENCE_BYTES = new TextEncoder().encode(ROOT_PASSWORD_REFERENCE)
 
 /**
  * Returns the rate limiter's key for a user, or null if the name is too long to exist. If the
@@ -196,8 +186,7 @@ async function isRootPasswordLogin(
   env: AuthEnv,
 ): Promise<boolean> {
   const { QUORATE_ROOT_PASSWORD: password = '' } = env
-  if (login.name !== ROOT || password === '' || !equalBytes(stored, ROOT_PASSWORD_REFERENCE))
-    return false
+  if (login.name !== ROOT || password === '' || !equalBytes(stored, REFERENCE_BYTES)) return false
   return isSameSecret(login.password, password)
 }
 
@@ -287,14 +276,10 @@ export async function checkRootCredential(
 }
 
 /** Creates the root user and enables auth in a new cluster of a deployment that requires it. */
-export async function bootstrapAuth<E extends PasswordEnv>(
-  context: RequestScope<E>,
-  password: string,
-): Promise<CallResponse> {
-  const isDefault = context.target.cluster === DEFAULT_CLUSTER
+export async function bootstrapAuth<E>(context: RequestScope<E>): Promise<CallResponse> {
   const call = {
     method: Method.AUTH_BOOTSTRAP,
-    body: isDefault ? await hashPassword(password, context.env) : ROOT_PASSWORD_REFERENCE,
+    body: REFERENCE_BYTES,
     requestId: generateRequestId(),
     timeoutMs: PROPOSAL_TIMEOUT_MS,
     minRevision: 0,
@@ -309,8 +294,8 @@ export async function bootstrapAuth<E extends PasswordEnv>(
 
 /**
  * If root's stored hash matches the deployment's root password, replaces it with
- * ROOT_PASSWORD_REFERENCE. This happens when a cluster is restored from a backup of the default
- * cluster. Throws an EtcdError if a call fails.
+ * ROOT_PASSWORD_REFERENCE. A backup of a self-hosted cluster, or of a default cluster that 0.1.0
+ * created, has such a hash. Throws an EtcdError if a call fails.
  */
 export async function removeRootPasswordHash<E extends PasswordEnv>(
   context: RequestScope<E>,
@@ -321,7 +306,7 @@ export async function removeRootPasswordHash<E extends PasswordEnv>(
   const record = await fetchAuthRecord(root)
   await report(Method.AUTH_RIGHT, root)
   if (!(await checkPassword(password, record.password, context.env))) return
-  const hashedPassword = base64(ROOT_PASSWORD_REFERENCE)
+  const hashedPassword = base64(REFERENCE_BYTES)
   const body = encode('AuthUserChangePasswordRequest', { name: ROOT, hashedPassword })
   const call = buildCall(Method.USER_CHANGE_PASSWORD, body, true, AS_ADMIN)
   const error = responseError(await callMember(client, call, false))

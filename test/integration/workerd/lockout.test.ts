@@ -11,6 +11,7 @@ import { seeds } from '../../harness/seed.ts'
 
 const ENTRY = fileURLToPath(new URL('lockout.worker.ts', import.meta.url))
 const PASSWORD = { QUORATE_ROOT_PASSWORD: 'a long root password' }
+const ACCESS = { ...PASSWORD, QUORATE_ACCESS_AUD: 'audience' }
 const JWT = { QUORATE_JWT_METHOD: 'HS256', QUORATE_JWT_KEY: 'k'.repeat(32) }
 
 interface Outcome {
@@ -42,6 +43,7 @@ const each = test.each(seeds(1, 10))
 for (const [tokens, vars] of [
   ['simple tokens', PASSWORD],
   ['JWTs', { ...PASSWORD, ...JWT }],
+  ['an Access identity', ACCESS],
 ] as const)
   each(
     `a user with ${tokens} locks out no other, and ends when deleted (seed %i)`,
@@ -55,6 +57,10 @@ for (const [tokens, vars] of [
 
 each('a caller without credentials holds almost nothing (seed %i)', async (seed) => {
   expect((await attack(PASSWORD, `seed=${seed}`)).peak).toBeLessThan(0.1)
+})
+
+each('Access identities without a user hold almost nothing (seed %i)', async (seed) => {
+  expect((await attack(ACCESS, `seed=${seed}`)).peak).toBeLessThan(0.1)
 })
 
 each('in an open deployment, one network locks out no other (seed %i)', async (seed) => {

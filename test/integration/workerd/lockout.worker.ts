@@ -19,7 +19,13 @@ type HeaderValues = Record<string, string>
 
 export class Edge extends WorkerEntrypoint<Env> {
   override fetch(request: Request): Promise<Response> {
-    return worker.fetch(request, this.env, this.ctx)
+    // This header stands in for Access's cookie.
+    const email = request.headers.get('signed-in')
+    const aud = this.env.QUORATE_ACCESS_AUD ?? ''
+    return worker.fetch(request, this.env, {
+      waitUntil: (promise) => this.ctx.waitUntil(promise),
+      access: email === null ? undefined : { aud, getIdentity: async () => ({ email }) },
+    })
   }
 }
 
@@ -125,9 +131,10 @@ class Client {
     await this.post(`/v3/auth/${path}`, body, await this.logIn('root', password))
   }
 
-  /** Adds a user who may read and write the keys under `name/`. */
+  /** Adds a user who may read and write the folder of its name, without a mail domain. */
   async addUser(name: string, rootPassword: string): Promise<void> {
-    const perm = { permType: 'READWRITE', key: btoa(`${name}/`), range_end: btoa(`${name}0`) }
+    const [folder] = name.split('@')
+    const perm = { permType: 'READWRITE', key: btoa(`${folder}/`), range_end: btoa(`${folder}0`) }
     await this.asRoot('user/add', { name, password: name }, rootPassword)
     await this.asRoot('role/add', { name }, rootPassword)
     await this.asRoot('role/grant', { name, perm }, rootPassword)
@@ -135,14 +142,19 @@ class Client {
   }
 }
 
-/** Attacks with `?seed=`, as a user if `?user` is set. Throws if another caller's call fails. */
+/**
+ * Attacks with `?seed=`, as a user if `?user` is set, and through Access if that is configured.
+ * Throws if another caller's call fails.
+ */
 async function attack(query: URLSearchParams, env: Env) {
   const { QUORATE_ROOT_PASSWORD: password = '' } = env
   const client = new Client(env.EDGE)
   const attacker = new Attacker(env.EDGE)
   const memory = isolateMemory(env)
   await client.post('/clusters/default', {}, `Basic ${btoa(`root:${password}`)}`)
-  if (password !== '') for (const name of ['good', 'evil']) await client.addUser(name, password)
+  const hasAccess = env.QUORATE_ACCESS_AUD !== undefined
+  const evil = hasAccess ? 'evil@example.com' : 'evil'
+  if (password !== '') for (const name of ['good', evil]) await client.addUser(name, password)
   const logIn = async () => (password === '' ? undefined : client.logIn('good'))
   const { ID } = await client.post('/v3/lease/grant', { TTL: 600 }, await logIn())
   const probe = async (): Promise<void> => {
@@ -152,7 +164,8 @@ async function attack(query: URLSearchParams, env: Env) {
     await client.post('/v3/lease/keepalive', { ID }, token)
   }
 
-  const own = query.has('user') ? await client.logIn('evil', 'evil', ATTACKER) : undefined
+  const isUser = query.has('user')
+  const own = isUser && !hasAccess ? await client.logIn(evil, evil, ATTACKER) : undefined
   const prng = new Prng(BigInt(query.get('seed') ?? 1), 'lockout')
   let attacks = [...PATHS].flatMap((path) => Object.keys(SHAPES).map((shape) => ({ path, shape })))
   let peak = 0
@@ -165,7 +178,13 @@ async function attack(query: URLSearchParams, env: Env) {
         // Every other request tries for a second account, with another name or credential.
         const prefix = i % 2 === 1 && prng.chance(0.5) ? `/clusters/invented-${prng.int(100)}` : ''
         const authorization = i % 2 === 0 || prefix ? own : prng.pick([FORGED_TOKEN, ''])
-        const headers = { 'cf-connecting-ip': ATTACKER, ...(authorization && { authorization }) }
+        const email =
+          isUser && (i % 2 === 0 || prefix) ? evil : `alias-${prng.int(100)}@example.com`
+        const headers = {
+          'cf-connecting-ip': ATTACKER,
+          ...(authorization && { authorization }),
+          ...(hasAccess && { 'signed-in': email }),
+        }
         void SHAPES[shape]?.(attacker, ORIGIN + prefix + path, headers)
       }
       await scheduler.wait(1)
@@ -177,9 +196,8 @@ async function attack(query: URLSearchParams, env: Env) {
   }
 
   const socketsBefore = attacker.sockets.size
-  if (own !== undefined) await client.asRoot('user/delete', { name: 'evil' }, password)
-  for (let i = 0; i < 2000 && own !== undefined && attacker.sockets.size > 0; i++)
-    await scheduler.wait(10)
+  if (isUser) await client.asRoot('user/delete', { name: evil }, password)
+  for (let i = 0; i < 2000 && isUser && attacker.sockets.size > 0; i++) await scheduler.wait(10)
   await probe()
   return { peak, socketsBefore, socketsAfter: attacker.sockets.size }
 }

@@ -394,8 +394,12 @@ describe("a tenant's admin", () => {
 
   test("finds no hash of the deployment's root password in a snapshot, even after a restore", async () => {
     const { d, name } = await tenant()
-    expect(await hasRootPasswordHash(d, 'default')).toBe(true)
+    expect(await hasRootPasswordHash(d, 'default')).toBe(false)
     expect(await hasRootPasswordHash(d, name)).toBe(false)
+    // Release 0.1.0 stored a hash in the default cluster.
+    const change = { name: 'root', password: PASSWORD }
+    await d.ok('/v3/auth/user/changepw', change, await login(d, 'default'))
+    expect(await hasRootPasswordHash(d, 'default')).toBe(true)
     for (const source of ['default', name]) {
       const { key: from } = await d.ok(`/clusters/${source}/backup`, {}, await login(d, source))
       const copy = uniqueName()

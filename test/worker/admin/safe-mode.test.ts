@@ -38,7 +38,7 @@ async function restore(
   expect(snapshot.status).toBe(200)
   const prefix = `/clusters/${uniqueName()}`
   const body = await snapshot.arrayBuffer()
-  const restored = await to.fetch(`${prefix}/restore`, { method: 'POST', body })
+  const restored = await to.fetch(`${prefix}/restore`, { method: 'POST', headers, body })
   expect(restored.status, await restored.text()).toBe(200)
   return prefix
 }
@@ -106,7 +106,8 @@ test('with auth, a snapshot needs a valid token or the root password', async () 
   expect(await status(withToken(token))).toBe(503)
   expect(await status()).toBe(400)
   expect(await status({ authorization: `Basic ${btoa('root:wrong')}` })).toBe(401)
-  const other = deploy()
+  const other = deploy({ QUORATE_ROOT_PASSWORD: PASSWORD })
+  await other.ok('/clusters/default', {}, ADMIN)
   const prefix = await restore(d, '/snapshot', ADMIN, other)
   const login2 = await other.ok(`${prefix}/v3/auth/authenticate`, {
     name: 'root',

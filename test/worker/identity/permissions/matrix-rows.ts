@@ -18,10 +18,16 @@ export interface Row {
   readonly isFinal?: true
 }
 
-const ADMINS: readonly Caller[] = ['root', 'admin']
+const ADMINS: readonly Caller[] = ['root', 'admin', 'accessAdmin']
 const ROOTS: readonly Caller[] = [...ADMINS, 'rootBinding']
 /** These may read and write `a/`. */
-const EDITORS: readonly Caller[] = [...ROOTS, 'editor', 'editorBinding', 'prefixedBinding']
+const EDITORS: readonly Caller[] = [
+  ...ROOTS,
+  'editor',
+  'accessEditor',
+  'editorBinding',
+  'prefixedBinding',
+]
 const READERS: readonly Caller[] = [...EDITORS, 'reader']
 const WRITERS: readonly Caller[] = [...EDITORS, 'writer']
 const USERS: readonly Caller[] = [...READERS, 'writer', 'noRole', 'neighbor', 'neighborBinding']

@@ -6,7 +6,7 @@ import { requestFromJSON, writeJSON } from '../../../../src/proto/json/protojson
 import { callViaBinding, openBindingSession } from '../../../../src/worker/binding/binding.ts'
 import { bytes, text } from '../../../harness/encoding.ts'
 import { WatchSocket } from '../../watch-socket.ts'
-import { BINDINGS, type Caller, type World } from './matrix-world.ts'
+import { BINDINGS, type Caller, PEOPLE, type Person, type World } from './matrix-world.ts'
 
 const { ClientMessage, ServerMessage } = quorate.session
 
@@ -77,9 +77,11 @@ let requests = 0
 export function send(world: World, caller: Caller, method: string, url: string, body?: object) {
   const authorization = world.credentials[caller]
   const n = requests++
+  const person = caller in PEOPLE ? PEOPLE[caller as Person] : undefined
   const headers = {
     'cf-connecting-ip': `10.${(n >> 16) & 255}.${(n >> 8) & 255}.${n & 255}`,
     ...(authorization && { authorization }),
+    ...(person && { origin: 'origin' in person ? String(person.origin) : world.deployment.host }),
     ...(method === 'UPGRADE' && { upgrade: 'websocket' }),
   }
   return world.deployment.fetch(
@@ -89,6 +91,7 @@ export function send(world: World, caller: Caller, method: string, url: string, 
       headers,
       ...(method === 'POST' && body && { body: JSON.stringify(body) }),
     },
+    person?.access,
   )
 }
 
@@ -159,12 +162,17 @@ export function rpcCells(rpc: Rpc, body: object | undefined, caller: Caller): Ce
     )
     // A session needs valid credentials, even for a login.
     if (rpc.name === 'Authenticate') return overPaths
+    const own = cell('a session', (world) => inSession(open(world, caller), rpc, request))
+    // A person has no token to log in with.
+    if (caller in PEOPLE) return [...overPaths, own]
     return [
       ...overPaths,
-      cell('a session', (world) => inSession(open(world, caller), rpc, request)),
+      own,
       // The call must not inherit the permissions of the session's opener.
-      cell("a login in root's session", (world) =>
-        inSession(open(world, 'root'), rpc, request, world.credentials[caller] ?? ''),
+      ...(['root', 'accessAdmin'] as const).map((opener) =>
+        cell(`a login in the session of ${opener}`, (world) =>
+          inSession(open(world, opener), rpc, request, world.credentials[caller] ?? ''),
+        ),
       ),
     ]
   }

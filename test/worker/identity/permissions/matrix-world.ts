@@ -3,7 +3,14 @@ import { firstReplicaId, replicaPeerURL } from '../../../../src/cluster/replicas
 import type { BindingProps } from '../../../../src/worker/binding/props.ts'
 import { b64 } from '../../../harness/encoding.ts'
 import { BAD_TOKEN } from '../../../harness/users.ts'
-import { Deployment, REMOTE_ORIGIN, uniqueName, withToken } from '../../deployment.ts'
+import {
+  AUDIENCE,
+  Deployment,
+  REMOTE_ORIGIN,
+  signedIn,
+  uniqueName,
+  withToken,
+} from '../../deployment.ts'
 
 /** The users of the default cluster that have a role for one folder. */
 const GRANTS = {
@@ -12,6 +19,17 @@ const GRANTS = {
   editor: ['READWRITE', 'a'],
   neighbor: ['READWRITE', 'b'],
 } as const
+
+/** How each person's request arrives through Cloudflare Access. Only the first two are users. */
+export const PEOPLE = {
+  accessEditor: { access: signedIn('Editor@example.com') },
+  accessAdmin: { access: signedIn('admin@example.com') },
+  accessStranger: { access: signedIn('stranger@example.com') },
+  accessNamedRoot: { access: signedIn('root') },
+  accessOtherApp: { access: signedIn('admin@example.com', 'other') },
+  accessOtherSite: { access: signedIn('admin@example.com'), origin: 'https://evil.example' },
+}
+export type Person = keyof typeof PEOPLE
 
 export const HTTP_CALLERS = [
   'anonymous',
@@ -24,6 +42,7 @@ export const HTTP_CALLERS = [
   'tenantRoot',
   // Sends the deployment's root password.
   'owner',
+  ...(Object.keys(PEOPLE) as Person[]),
 ] as const
 
 export const BINDINGS = {
@@ -69,7 +88,9 @@ export async function freshWorld(hasPassword: boolean): Promise<World> {
 /** Creates a default cluster with a read replica and a backup, and a tenant's cluster. */
 async function createWorld(hasPassword: boolean): Promise<World> {
   const files = new Map<string, Uint8Array<ArrayBuffer>>()
-  const access = hasPassword ? { QUORATE_ROOT_PASSWORD: PASSWORD } : { QUORATE_OPEN: 'true' }
+  const access = hasPassword
+    ? { QUORATE_ROOT_PASSWORD: PASSWORD, QUORATE_ACCESS_AUD: AUDIENCE }
+    : { QUORATE_OPEN: 'true' }
   const d = Deployment.single({ ...access, BACKUPS: bucketOf(files) }, REMOTE_ORIGIN)
   // The edge remembers that an earlier row has replaced the default cluster.
   d.ports.forget('default')
@@ -103,6 +124,13 @@ async function createWorld(hasPassword: boolean): Promise<World> {
     await call('auth/role/add', { name })
     await call('auth/role/grant', { name, perm })
     await call('auth/user/grant', { user: name, role: name })
+  }
+  for (const [user, role] of [
+    ['editor@example.com', 'editor'],
+    ['admin@example.com', 'root'],
+  ]) {
+    await call('auth/user/add', { name: user, options: { no_password: true } })
+    await call('auth/user/grant', { user, role })
   }
   await call('lease/grant', { ID: LEASE, TTL: 3600 })
   await call('election/campaign', { name: b64('a/vote'), lease: LEASE })

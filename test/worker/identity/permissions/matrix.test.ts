@@ -8,7 +8,7 @@ import { useCheapHashing } from '../../../harness/hashing.ts'
 import { useJumpingClock } from '../../../harness/timers.ts'
 import { ROUTE_ROWS, type Row, RPC_ROWS } from './matrix-rows.ts'
 import { type Cell, overHttp, rpcCells, send, stubRuntime } from './matrix-transports.ts'
-import { BINDINGS, type Caller, freshWorld, HTTP_CALLERS } from './matrix-world.ts'
+import { BINDINGS, type Caller, freshWorld, HTTP_CALLERS, PEOPLE } from './matrix-world.ts'
 
 useCheapHashing()
 useJumpingClock()
@@ -62,7 +62,11 @@ describe.each([
         run: (world) => overHttp(world, caller, method, url, row.body),
       }),
     )
-    const allowed = hasPassword ? row.allowed : row.withoutPassword
+    // Without a root password, Access is off, so people are anonymous.
+    const as = (caller: Caller) => (caller in PEOPLE ? 'anonymous' : caller)
+    const allowed = hasPassword
+      ? row.allowed
+      : HTTP_CALLERS.filter((caller) => row.withoutPassword.includes(as(caller)))
     return check({ ...row, allowed }, cells, hasPassword)
   })
 })

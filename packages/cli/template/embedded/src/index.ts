@@ -33,7 +33,7 @@ app.use(async (_, next) => {
   await next()
 })
 
-app.all('/quorate/*', (c) => quorate.fetch(c.req.raw))
+app.all('/quorate/*', (c) => quorate.fetch(c.req.raw, c.executionCtx))
 app.route('/', createApp(q, '/quorate/ui'))
 
 export default app
