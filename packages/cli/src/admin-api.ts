@@ -3,9 +3,8 @@
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
 import type { Command } from 'commander'
-import { checkSavedLogin, endpointUrls, resolveCredentials, tlsOptions } from './connect.ts'
+import { checkSavedLogin, endpointUrls, fetchFor, resolveCredentials } from './connect.ts'
 import { CommandError, EXIT } from './errors.ts'
-import { fetchWith } from './fetch.ts'
 import { type Globals, globalsOf } from './globals.ts'
 import { printWarnings } from './placement.ts'
 import { progress } from './progress.ts'
@@ -65,7 +64,7 @@ export async function adminRequest<T = unknown>(
   checkSavedLogin([url], globals)
   const authorization = await authorizationHeader(globals, useToken)
   const upload = body !== undefined && 'stream' in body ? body : undefined
-  const response = await fetchWith(tlsOptions(globals))(`${url}${path}`, {
+  const response = await fetchFor(globals)(`${url}${path}`, {
     method,
     headers: {
       ...(authorization !== undefined && { authorization }),
@@ -141,7 +140,7 @@ async function authorizationHeader(globals: Globals, useToken: boolean) {
   const { username, password, token } = await resolveCredentials(globals)
   if (token !== undefined || username === undefined) return token
   if (!useToken) return `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`
-  const login = fetchWith(tlsOptions(globals))
+  const login = fetchFor(globals)
   const [url = ''] = endpointUrls(globals)
   const response = await login(`${url}${clusterPath(globals.clusterName)}/v3/auth/authenticate`, {
     method: 'POST',

@@ -24,7 +24,7 @@ export async function clientTo(
   overrides: Partial<ConnectOptions> = {},
 ): Promise<Client> {
   checkSavedLogin(urls, globals)
-  const send = fetchWith(tlsOptions(globals))
+  const send = fetchFor(globals)
   // A learner rejects logins, but accepts a token from any member of its cluster.
   const fetch: typeof send = (url, init) => send(url.replace(MEMBER_IN_LOGIN, ''), init)
   return connectTo({
@@ -62,7 +62,30 @@ export function endpointUrls(globals: Globals): readonly string[] {
   })
 }
 
-export function tlsOptions({ cacert, cert, key, insecureSkipTlsVerify = false }: Globals): TLS {
+/**
+ * Returns a `fetch` that applies the TLS flags, and sends the service token. The token is never
+ * sent unencrypted to another machine, and a profile's token goes only to the profile's URL.
+ */
+export function fetchFor(globals: Globals): ReturnType<typeof fetchWith> {
+  const send = fetchWith(tlsOptions(globals))
+  const { serviceToken, savedLogin } = globals
+  if (serviceToken === undefined) return send
+  const [, id, secret] = /^([\w.-]+):([!-~]+)$/.exec(serviceToken) ?? []
+  if (id === undefined || secret === undefined)
+    throw new CommandError('expected --service-token <client ID>:<secret>', EXIT.badArguments)
+  const token = { 'cf-access-client-id': id, 'cf-access-client-secret': secret }
+  return (url, init) => {
+    const isPrivate = /^(https:|http:\/\/(127\.0\.0\.1|localhost)(:\d+)?\/)/.test(url)
+    const isAllowed =
+      serviceToken !== savedLogin?.serviceToken || url.startsWith(`${savedLogin.url}/`)
+    return send(
+      url,
+      isPrivate && isAllowed ? { ...init, headers: { ...init.headers, ...token } } : init,
+    )
+  }
+}
+
+function tlsOptions({ cacert, cert, key, insecureSkipTlsVerify = false }: Globals): TLS {
   const read = (file: string | undefined) => file && readFile(file)
   return {
     ca: read(cacert),

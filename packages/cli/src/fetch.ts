@@ -14,6 +14,9 @@ import { warn } from './output/terminal.ts'
 // including Node's fetch, which takes 45 ms.
 const require = createRequire(import.meta.url)
 
+const BEHIND_ACCESS =
+  'Cloudflare Access blocked the request. Pass a --service-token that a Service Auth policy allows'
+
 export interface TLS {
   readonly ca?: string | undefined
   readonly cert?: string | undefined
@@ -28,7 +31,12 @@ export function fetchWith(tls: TLS): (url: string, init: RequestInit) => Promise
       const open = openers[url.startsWith('https:') ? 'https' : 'http']()
       const options = { method, headers: headers as HTTP.OutgoingHttpHeaders }
       const request = startRequest(() => open(url, { ...options, ...(signal && { signal }) }))
-      request.on('response', (response) => resolve(toResponse(response)))
+      request.on('response', (response) => {
+        if (!response.headers.location?.includes('/cdn-cgi/access/login'))
+          return resolve(toResponse(response))
+        response.destroy()
+        reject(new QuorateError('PERMISSION_DENIED', BEHIND_ACCESS))
+      })
       request.on('error', (error) => {
         if (!signal?.aborted) onFailure(error.message)
         reject(tlsError(error) ?? error)

@@ -2,16 +2,19 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { CommandError, EXIT } from './errors.ts'
 import { FORMATS, type Format } from './output/format.ts'
+import type { Profile } from './profiles.ts'
 
 export interface Globals {
   readonly endpoints: readonly string[]
   readonly profile?: string
-  /** The selected profile's URL, and the password that may be sent only there. */
-  readonly savedLogin?: { readonly url: string; readonly password?: string | undefined }
+  /** The selected profile's URL, and the secrets that may be sent only there. */
+  readonly savedLogin?: Profile
   readonly clusterName?: string
   readonly user?: string
   readonly password?: string
   readonly authJwtToken?: string
+  /** The `<client ID>:<client secret>` that gets requests past Cloudflare Access. */
+  readonly serviceToken?: string | undefined
   readonly writeOut: Format
   readonly hex?: boolean
   /** The command timeout, in milliseconds. */
@@ -53,6 +56,7 @@ export function addGlobals(program: Command): Command {
     new Option('--user <name[:password]>', 'username[:password] for authentication'),
     new Option('--password <password>', 'password for authentication, if not in --user'),
     new Option('--auth-jwt-token <token>', 'JWT to authenticate with instead of --user'),
+    new Option('--service-token <id:secret>', 'service token for Cloudflare Access'),
     formatOption(),
     new Option('--hex', 'print byte strings and IDs in hexadecimal'),
     new Option('--command-timeout <time>', 'timeout for each request')

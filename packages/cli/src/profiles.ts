@@ -17,9 +17,10 @@ export interface Profile {
   readonly clusterName?: string | undefined
   readonly user?: string | undefined
   readonly password?: string | undefined
+  readonly serviceToken?: string | undefined
 }
 
-const FIELDS = ['url', 'clusterName', 'user', 'password']
+const FIELDS = ['url', 'clusterName', 'user', 'password', 'serviceToken']
 
 function directory(): string {
   return join(process.env.XDG_CONFIG_HOME || join(homedir(), '.config'), 'quorate', 'profiles')
@@ -108,6 +109,7 @@ export function applyProfile(program: Command, action: Command): void {
   set('authJwtToken', undefined)
   set('user', profile.user)
   set('password', hasOwnLogin ? undefined : profile.password)
+  if (profile.serviceToken !== undefined) set('serviceToken', profile.serviceToken)
   set('savedLogin', profile)
   if (!isFlag('profile')) warn(`Using the profile ${name} (${profile.url})\n`)
 }

@@ -85,6 +85,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
     auth: () => import('./commands/auth.ts'),
     user: () => import('./commands/user.ts'),
     role: () => import('./commands/role.ts'),
+    'rotate-password': () => import('./commands/rotate.ts'),
   },
   'Other commands:': {
     completion: () => import('./commands/completion.ts'),

@@ -15,7 +15,7 @@ export interface Session {
    * error status.
    */
   readonly request: (path: string, init?: RequestInit) => Promise<Response>
-  /** The Authorization header for such requests. Undefined if authentication is disabled. */
+  /** The Authorization header for such requests. Undefined unless a password was used. */
   readonly authorization: string | undefined
   /** Null if authentication is disabled. */
   readonly user: string | null
@@ -36,6 +36,8 @@ export const clusterURL = location.href.replace(/\/ui\/?(?:[?#].*)?$/, '')
 const TARGET = /(?:\/clusters\/([^/]+))?(?:\/members\/[^/]+)?$/
 /** The base URL of the deployment. */
 export const deploymentURL = clusterURL.replace(TARGET, '')
+/** The deployment's address without the scheme, which tells environments apart. */
+export const deploymentName = deploymentURL.replace(/^\w+:\/\//, '')
 export const clusterName = TARGET.exec(clusterURL)?.[1] ?? 'default'
 /** The sessionStorage key for the token. The password is never stored. */
 const STORAGE_KEY = `quorate ${clusterURL}`
@@ -50,10 +52,21 @@ function needsLogin(error: unknown): boolean {
   )
 }
 
-/** Resumes the stored login, or opens an anonymous session. Returns null if a login is required. */
+/** The person who is signed in with Cloudflare Access, or null. `resume` sets it. */
+export let accessUser: string | null = null
+let isProtected = false
+
+/**
+ * Resumes the stored login, or else opens a session as `accessUser` or without a user. Returns null
+ * if a login is required.
+ */
 export async function resume(): Promise<Session | null> {
-  const stored = sessionStorage.getItem(STORAGE_KEY)
-  return open(stored === null ? {} : JSON.parse(stored))
+  const { headers } = await fetchOrThrow(`${clusterURL}/version`, undefined)
+  accessUser = headers.get('quorate-access-user')
+  isProtected = headers.has('quorate-auth-required')
+  const stored: Login = JSON.parse(sessionStorage.getItem(STORAGE_KEY) ?? '{}')
+  const isCurrent = stored.token !== undefined || stored.user === accessUser
+  return open(isCurrent ? stored : { user: accessUser ?? undefined })
 }
 
 /** Throws if the username or password is incorrect. */
@@ -87,7 +100,7 @@ export function keepAlive({ client }: Session): () => void {
 }
 
 interface Login {
-  readonly user?: string
+  readonly user?: string | undefined
   readonly token?: string
   /** The user's permissions when the page was last loaded. */
   readonly ranges?: Awaited<ReturnType<typeof permittedRanges>>
@@ -111,10 +124,10 @@ async function open({ user, token, ranges: stored }: Login): Promise<Session | n
     // Any user may read the status. It needs no quorum, so the dashboard opens during an outage.
     await probe.call(Status, {})
   } catch (error) {
-    if (needsLogin(error)) return null
-    throw error
+    if (!needsLogin(error)) throw error
+    logOut(null)
+    return null
   }
-  const version = user === undefined ? null : await fetchOrThrow(`${clusterURL}/version`, undefined)
   const ranges = user === undefined ? null : await currentRanges(probe, user, stored)
   if (user !== undefined)
     sessionStorage.setItem(STORAGE_KEY, JSON.stringify({ user, token, ranges }))
@@ -131,7 +144,7 @@ async function open({ user, token, ranges: stored }: Login): Promise<Session | n
     authorization: token,
     user: user ?? null,
     isRoot: ranges === null,
-    isProtected: version?.headers.has('quorate-auth-required') ?? false,
+    isProtected,
     readable: ranges?.readable ?? [EVERYTHING],
     writable: ranges?.writable ?? [EVERYTHING],
   }
@@ -145,9 +158,8 @@ async function fetchOrThrow(
 ): Promise<Response> {
   const response = await fetch(path, {
     ...init,
-    headers: authorization === undefined ? {} : { authorization },
-    // Otherwise a 401 would make the browser show its own password prompt.
-    credentials: 'omit',
+    // Without the first header, a 401 would make the browser show its own password prompt.
+    headers: { 'x-requested-with': 'XMLHttpRequest', ...(authorization && { authorization }) },
   })
   if (response.ok) return response
   throw httpError(response.status, await response.text(), response.headers.get('quorate-reason'))

@@ -1,6 +1,5 @@
 /** Deploys a cluster that requires authentication, or updates an existing deployment. */
 
-import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { QuorateError } from '@quorate/client'
 import type { Cluster } from '@quorate/client/internal'
@@ -25,6 +24,9 @@ import {
   createArguments,
   createWorker,
   deployedVersion,
+  generatePassword,
+  SECRET,
+  setPassword,
   updateWorker,
   type Version,
   type Worker,
@@ -39,7 +41,6 @@ import { warn } from '../output/terminal.ts'
 import { jurisdictionOption, placementEnv, printWarnings, warnAboutRegions } from '../placement.ts'
 import { APP_USER, serviceEntry } from '../project/binding.ts'
 import { snippetFor } from '../project/config.ts'
-import { runWrangler } from '../project/wrangler.ts'
 import { usageError } from '../ranges.ts'
 import { checkReplicaRegions } from '../replicas.ts'
 
@@ -75,7 +76,6 @@ interface DeployResult {
   readonly notes: readonly string[]
 }
 
-const SECRET = 'QUORATE_ROOT_PASSWORD'
 const MIN_ROOT_PASSWORD_CHARS = 8
 /** How long to wait for a new workers.dev hostname to propagate. */
 const PROPAGATION_MS = 180_000
@@ -214,7 +214,7 @@ async function create(worker: Worker, plan: Plan): Promise<DeployResult> {
   const variables = initialVariables(plan)
   warnAboutRegions(configuredRegions(variables))
   const url = (await createWorker(worker, variables)) ?? plan.url
-  const password = plan.password ?? randomBytes(24).toString('base64url')
+  const password = plan.password ?? generatePassword()
   try {
     await setPassword(worker, password)
     if (url === undefined) throw new CommandError('it has no route or workers.dev address')
@@ -285,10 +285,6 @@ function changedVariables(
       `--regions lists ${regions.length} regions, but the deployment has ${count} initial members. Use quorate member add and quorate member remove to resize a cluster.`,
     )
   return { QUORATE_REGIONS: regions.join() }
-}
-
-async function setPassword({ name, folder }: Worker, password: string): Promise<void> {
-  await runWrangler(folder, ['secret', 'put', SECRET, '--name', name], { input: password })
 }
 
 /**

@@ -15,12 +15,12 @@ export function register(program: Command): void {
       prose(`Save a cluster's URL and your credentials as a profile.
 
 Requires --profile, the name to save it under. Prompts for the password of --user (default: root)
-and verifies it. The password is stored unencrypted, in a file that only you can read. Other
-commands use the profile only if --profile or QUORATE_PROFILE names it.`),
+and verifies it. The password and any --service-token are stored unencrypted, in a file that only
+you can read. Other commands use the profile only if --profile or QUORATE_PROFILE names it.`),
     )
     .action(async (address: string) => {
       const { authJwtToken: _, ...globals } = globalsOf(command)
-      const { profile: name, clusterName, user = 'root' } = globals
+      const { profile: name, clusterName, serviceToken, user = 'root' } = globals
       // A variable must not select the profile to overwrite.
       if (name === undefined || program.getOptionValueSource('profile') !== 'cli')
         throw usageError('login requires a name for the profile, such as --profile prod')
@@ -32,7 +32,7 @@ commands use the profile only if --profile or QUORATE_PROFILE names it.`),
       const { user: _user, ...anonymous } = globals
       const client = await clientTo([url], anonymous)
       await client.call(Authenticate, { name: username, password })
-      saveProfile(name, { url, clusterName, user: username, password })
+      saveProfile(name, { url, clusterName, user: username, password, serviceToken })
       write(`Saved the profile ${name} in ${path}\nTo use it: quorate --profile ${name} ls\n`)
     })
   example(command, 'quorate login https://quorate.example.workers.dev --profile prod')

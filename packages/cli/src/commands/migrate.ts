@@ -92,7 +92,7 @@ async function migrate(
 
 /** Connects to the source. The global TLS flags apply to it too. */
 async function connectToSource(command: Command, url: string, user?: string): Promise<Client> {
-  const { clusterName: _, ...globals } = withUser(globalsOf(command), user)
+  const { clusterName: _, serviceToken, ...globals } = withUser(globalsOf(command), user)
   return clientTo([url], globals)
 }
 

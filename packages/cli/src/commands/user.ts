@@ -1,6 +1,8 @@
 import {
   AuthUserGetResponse,
+  RoleAdd,
   RoleGet,
+  RoleGrantPermission,
   UserAdd,
   UserChangePassword,
   UserDelete,
@@ -10,17 +12,21 @@ import {
   UserRevokeRole,
 } from '@quorate/client/rpc'
 import type { Command } from 'commander'
+import { emailUser } from '../../../../src/base/users.ts'
 import { connect } from '../connect.ts'
-import { example } from '../help.ts'
+import { isCreated } from '../deploy/app-user.ts'
+import { CommandError } from '../errors.ts'
+import { example, prose } from '../help.ts'
 import { readAll } from '../input.ts'
 import { callAndReply, reply } from '../output/message.ts'
-import { write } from '../output/show.ts'
+import { show, write } from '../output/show.ts'
 import { promptSecret } from '../prompt.ts'
-import { usageError } from '../ranges.ts'
+import { parseKeyRange, usageError } from '../ranges.ts'
 import { roleResponse } from './role.ts'
 
 export function register(program: Command): void {
   const user = program.command('user').description('Manage users, their passwords and their roles.')
+  allow(user)
   add(user)
   remove(user)
   get(user)
@@ -38,6 +44,54 @@ async function newPassword(user: string, isInteractive: boolean): Promise<string
   if ((await promptSecret(`Type password of ${user} again for confirmation: `)) === password)
     return password
   throw usageError('given passwords are different')
+}
+
+function allow(user: Command): void {
+  const command = user
+    .command('allow')
+    .description(
+      prose(`Give a person access to the keys with a prefix.
+
+Grants the role readwrite:<prefix> or read:<prefix>, and revokes the other one. Creates the role and
+the user if they are missing. A new user that is named by an email address signs in with Cloudflare
+Access and has no password. For other new users, it prompts for one.`),
+    )
+    .argument('<user>')
+    .argument('<prefix>')
+    .option('--read-only', 'allow only reading')
+    .option('--no-interactive', 'read the password from stdin instead of prompting')
+    .action(async (person: string, prefix: string, options: AllowOptions) => {
+      if (person === '' || prefix === '') throw usageError('the user and prefix must not be empty')
+      const email = emailUser(person)
+      const name = email ?? person
+      const permType = options.readOnly ? 'READ' : 'READWRITE'
+      const role = `${permType.toLowerCase()}:${prefix}`
+      const other = `${options.readOnly ? 'readwrite' : 'read'}:${prefix}`
+      const client = await connect(command)
+      await isCreated(client.call(RoleAdd, { name: role }))
+      const perm = { permType, ...parseKeyRange(prefix, undefined, { prefix: true }) } as const
+      await client.call(RoleGrantPermission, { name: role, perm })
+      if ((await client.call(RoleGet, { role })).perm.length > 1)
+        throw new CommandError(`the role ${role} has other permissions too. Remove them first`)
+      if (!(await client.call(UserList, {})).users.includes(name)) {
+        const password = email === null ? await newPassword(name, options.interactive) : ''
+        await client.call(UserAdd, { name, password, options: { no_password: password === '' } })
+      }
+      await client.call(UserGrantRole, { user: name, role })
+      const { roles } = await client.call(UserGet, { name })
+      if (roles.includes(other)) await client.call(UserRevokeRole, { name, role: other })
+      const all = roles.filter((item) => item !== other)
+      show(command, {
+        simple: () => `User ${name} has the roles: ${all.join(' ')}\n`,
+        json: () => ({ user: name, roles: all }),
+      })
+    })
+  example(command, 'quorate user allow ann@example.com shop/')
+}
+
+interface AllowOptions {
+  readonly readOnly?: boolean
+  readonly interactive: boolean
 }
 
 interface AddOptions {

@@ -34,7 +34,7 @@ async function createAppUser(client: Client, name: string): Promise<boolean> {
  * Reports whether a call created the user or role. etcd returns FAILED_PRECONDITION if the name is
  * already taken.
  */
-async function isCreated(call: Promise<unknown>): Promise<boolean> {
+export async function isCreated(call: Promise<unknown>): Promise<boolean> {
   try {
     await call
     return true

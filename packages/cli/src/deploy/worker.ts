@@ -7,6 +7,7 @@
  * settings. The new version's bindings are copied from the version that is currently serving
  * traffic.
  */
+import { randomBytes } from 'node:crypto'
 import { cpSync, existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -39,6 +40,7 @@ export interface Version {
 
 type Variables = Readonly<Record<string, string>>
 
+export const SECRET = 'QUORATE_ROOT_PASSWORD'
 /** The error codes of the Cloudflare API for a Worker that does not exist. */
 const NOT_FOUND: readonly unknown[] = [10007, 10090]
 const UNCHANGED = 'The deployed Worker was not changed.'
@@ -135,6 +137,14 @@ export async function createWorker(
   const { reports } = await runWrangler(folder, createArguments(name, variables))
   const targets = reports.find(({ type }) => type === 'deploy')?.targets ?? []
   return targets.find((target) => /^https?:/.test(target))?.replace(/\/$/, '')
+}
+
+export function generatePassword(): string {
+  return randomBytes(24).toString('base64url')
+}
+
+export async function setPassword({ name, folder }: Worker, password: string): Promise<void> {
+  await runWrangler(folder, ['secret', 'put', SECRET, '--name', name], { input: password })
 }
 
 /** Replaces the code of an existing Worker and sets `variables`. Everything else is kept. */

@@ -9,9 +9,8 @@ import { isLoopback } from '../../../../src/worker/http/loopback.ts'
 import { clusterPath } from '../admin-api.ts'
 import { readSchema } from '../config/schemas.ts'
 import { readConfig, storedProblems } from '../config/stored.ts'
-import { clientTo, connect, endpointUrls, tlsOptions } from '../connect.ts'
+import { clientTo, connect, endpointUrls, fetchFor } from '../connect.ts'
 import { memberEndpoint } from '../endpoints.ts'
-import { fetchWith } from '../fetch.ts'
 import { type Globals, globalsOf } from '../globals.ts'
 import { isLostReason } from '../member-states.ts'
 import { formatDuration } from '../output/units.ts'
@@ -37,7 +36,7 @@ export async function clusterFindings(
 ): Promise<Deployment & { readonly findings: Finding[] }> {
   const globals = globalsOf(command)
   const [url = ''] = endpointUrls(globals)
-  const fetch = fetchWith(tlsOptions(globals))
+  const fetch = fetchFor(globals)
   const signal = () => AbortSignal.timeout(globals.commandTimeout)
   let response: Response
   try {

@@ -1,12 +1,13 @@
 /** `quorate deploy`, `init --service` and `doctor`, with a fake wrangler and an in-process cluster. */
 import '../../../../test/harness/digest.ts'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import type { RequestListener } from 'node:http'
+import type { IncomingHttpHeaders, RequestListener } from 'node:http'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { useCheapHashing } from '../../../../test/harness/hashing.ts'
 import { COMPILE_CACHE } from '../../../../test/harness/processes.ts'
 import { Deployment, REMOTE_ORIGIN } from '../../../../test/worker/deployment.ts'
 import type { Account, Binding } from './fake-wrangler.ts'
@@ -20,8 +21,11 @@ const { quorate: run, serve } = await vi.importActual<{
 // `deploy` sleeps before it retries an address that is not known yet.
 vi.mock('node:timers/promises', () => ({ setTimeout: async () => {} }))
 
+useCheapHashing()
+
 const resolvePath = (path: string) => fileURLToPath(new URL(path, import.meta.url).href)
 const PASSWORD = "it's $correct"
+const ACCESS_LOGIN = 'https://team.cloudflareaccess.com/cdn-cgi/access/login/quorate.example'
 const MEMBERS = { name: 'MEMBERS', type: 'durable_object_namespace', class_name: 'QuorateMember' }
 const SECRET = { name: 'QUORATE_ROOT_PASSWORD', type: 'secret_text' }
 const variable = (name: string, text: string): Binding => ({ name, type: 'plain_text', text })
@@ -30,24 +34,27 @@ const deployed = (...bindings: Binding[]): Account => ({
   live: [0],
 })
 
-async function setUp(initial: Account = { versions: [], live: [] }) {
+async function setUp(initial: Account = { versions: [], live: [] }, vars: object = {}) {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-test-'))
   const script = `#!/bin/sh\nexec '${process.execPath}' '${resolvePath('fake-wrangler.ts')}' "$@"\n`
   writeFileSync(join(dir, 'wrangler'), script, { mode: 0o700 })
   writeFileSync(join(dir, 'account.json'), JSON.stringify(initial))
   const account = (): Account => JSON.parse(readFileSync(join(dir, 'account.json'), 'utf8'))
   let deployment: Deployment | undefined
+  /** Stands in front of the deployment. Returns a status to reject a request with, or 0. */
+  const gate = { rejects: (_path: string, _headers: IncomingHttpHeaders): number => 0 }
   let isReachable = initial.live.length > 0
   const url = await serve(async (request, response) => {
     const [body, wasReachable] = [await text(request), isReachable]
     isReachable = true
     // A new Worker's address takes a moment to become reachable.
     if (!wasReachable) return void response.writeHead(404).end('<html>')
-    deployment ??= new Deployment(
-      { QUORATE_ROOT_PASSWORD: account().password ?? PASSWORD },
-      REMOTE_ORIGIN,
-    )
     const { method = '', url: path = '', headers } = request
+    const status = gate.rejects(path, headers)
+    const redirect = status === 302 ? { location: ACCESS_LOGIN } : {}
+    if (status) return void response.writeHead(status, redirect).end()
+    deployment ??= new Deployment({ ...vars }, REMOTE_ORIGIN)
+    Object.assign(deployment.env, { QUORATE_ROOT_PASSWORD: account().password ?? PASSWORD })
     const init = { method, headers: headers as Record<string, string>, ...(body && { body }) }
     const upstream = await deployment.fetch(path, init)
     response
@@ -57,7 +64,14 @@ async function setUp(initial: Account = { versions: [], live: [] }) {
   const cwd = process.cwd()
   process.chdir(dir)
   const PATH = [dir, process.env.PATH].join(delimiter)
-  const env = { ...COMPILE_CACHE, URL: url, ACCOUNT: dir, PATH, QUORATE_COMMAND_TIMEOUT: '1m' }
+  const env = {
+    ...COMPILE_CACHE,
+    URL: url,
+    ACCOUNT: dir,
+    PATH,
+    XDG_CONFIG_HOME: dir,
+    QUORATE_COMMAND_TIMEOUT: '1m',
+  }
   for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value)
   onTestFinished(() => {
     vi.unstubAllEnvs()
@@ -73,7 +87,7 @@ async function setUp(initial: Account = { versions: [], live: [] }) {
       `root:${account().password ?? PASSWORD}`,
       ...args.split(' '),
     )
-  return { dir, url, account, quorate, asRoot }
+  return { dir, url, account, gate, quorate, asRoot }
 }
 
 test('the first deploy creates the Worker, a password, and the user that init binds as', async () => {
@@ -235,4 +249,112 @@ test('deploy pins a new Worker to a jurisdiction, and never changes it', async (
   expect((await quorate('deploy', '--jurisdiction', 'none')).err).toContain('cannot be changed')
   expect((await quorate('deploy', '--regions', 'weur,eeur,oc')).err).toContain('is outside')
   expect(account()).toEqual(before)
+})
+
+/** Starts a deployment with the clusters `default`, `shop` and `tenant`, and the profile `prod`. */
+async function setUpRotation(vars: object = {}) {
+  const fixture = await setUp(deployed(SECRET), vars)
+  const { url, quorate, asRoot } = fixture
+  const post = (cluster: string, path: string, body: object, authorization = '') =>
+    fetch(`${url}/clusters/${cluster}/v3/${path}`, {
+      method: 'POST',
+      headers: authorization ? { authorization } : {},
+      body: JSON.stringify(body),
+    })
+  const logIn = async (cluster: string, password: string) => {
+    const response = await post(cluster, 'auth/authenticate', { name: 'root', password })
+    return ((await response.json()) as { token?: string }).token
+  }
+  for (const name of ['default', 'shop', 'tenant'])
+    expect((await asRoot(`clusters create ${name}`)).code).toBe(0)
+  // Release 0.1.0 stored a hash of the root password in the default cluster.
+  for (const [cluster, password] of Object.entries({ default: PASSWORD, tenant: 'their own' })) {
+    const token = await logIn(cluster, PASSWORD)
+    await post(cluster, 'auth/user/changepw', { name: 'root', password }, token)
+  }
+  await quorate('login', url, '--profile', 'prod', '--password', PASSWORD)
+  const rotate = (...flags: string[]) => quorate('rotate-password', '--profile', 'prod', ...flags)
+  const opens = async (cluster: string, token?: string) =>
+    (await post(cluster, 'auth/user/list', {}, token)).ok
+  return { ...fixture, logIn, opens, rotate }
+}
+
+test.each([
+  ['simple tokens', {}],
+  ['JWTs', { QUORATE_JWT_METHOD: 'HS256', QUORATE_JWT_KEY: 'k'.repeat(32) }],
+])('after rotate-password, the old password and its %s open nothing', async (_, vars) => {
+  const { url, account, gate, quorate, logIn, opens, rotate } = await setUpRotation(vars)
+  const clusters = ['default', 'shop']
+  const tokens = await Promise.all(clusters.map((cluster) => logIn(cluster, PASSWORD)))
+  const open = () => Promise.all(clusters.map((cluster, i) => opens(cluster, tokens[i])))
+  expect(await open()).toEqual([true, true])
+  expect((await rotate()).err).toContain('pass --name')
+
+  // The new secret restarts the members. By then, no old token may be able to reopen a watch.
+  let openAtRestart: Promise<boolean[]> | undefined
+  let lagging = 2
+  gate.rejects = (path) => {
+    if (account().password === undefined || path !== '/clusters') return 0
+    openAtRestart ??= open()
+    return lagging-- > 0 ? 401 : 0
+  }
+  const { out, err, code } = await rotate('--name', 'quorate')
+  expect([code, out], err).toEqual([0, 'default: rotated\nshop: rotated\ntenant: own password\n'])
+  const { password = '' } = account()
+  expect(err).toContain(`: ${password}\n`)
+  expect([await openAtRestart, await open()].flat()).toEqual([false, false, false, false])
+  for (const cluster of clusters) {
+    expect(await logIn(cluster, PASSWORD)).toBeUndefined()
+    expect(await opens(cluster, await logIn(cluster, password))).toBe(true)
+  }
+  expect(await logIn('tenant', 'their own')).toBeDefined()
+  const list = (...flags: string[]) => quorate('clusters', 'list', ...flags)
+  expect((await list('--endpoints', url, '--user', `root:${PASSWORD}`)).code).toBe(1)
+  expect((await list('--profile', 'prod')).code).toBe(0)
+})
+
+test('rotate-password reports a cluster that it missed, and can be repeated', async () => {
+  const { account, gate, logIn, opens, rotate } = await setUpRotation()
+  const token = await logIn('shop', PASSWORD)
+  gate.rejects = (path) => (/^\/clusters\/(default|shop)\//.test(path) ? 400 : 0)
+  const failed = await rotate('--name', 'quorate')
+  expect([failed.code, failed.err]).toEqual([1, expect.stringContaining('may still open')])
+  gate.rejects = () => 0
+  const { password = '' } = account()
+  const { out, code } = await rotate('--name', 'quorate', '--new-password', password)
+  expect([code, out]).toEqual([0, 'default: rotated\nshop: rotated\ntenant: own password\n'])
+  expect([await logIn('default', PASSWORD), await opens('shop', token)]).toEqual([undefined, false])
+})
+
+test("rotate-password does not replace another Worker's secret", async () => {
+  const { account, quorate } = await setUp(deployed(SECRET))
+  const endpoint = ['--endpoints', 'https://staging.me.workers.dev', '--password', PASSWORD]
+  const { err } = await quorate('rotate-password', ...endpoint, '--name', 'quorate')
+  expect([err, account().password]).toEqual([expect.stringContaining('belongs to'), undefined])
+})
+
+test('a service token gets the CLI past Access, and a profile keeps it', async () => {
+  const { url, gate, quorate, asRoot } = await setUp(deployed(SECRET))
+  await asRoot('clusters create default')
+  gate.rejects = (_, headers) =>
+    `${headers['cf-access-client-id']} ${headers['cf-access-client-secret']}` === 'a.access b'
+      ? 0
+      : 302
+  for (const line of ['put k v', 'clusters list'])
+    expect((await asRoot(line)).err).toContain('Cloudflare Access blocked the request')
+  const token = ['--service-token', 'a.access:b']
+  expect((await quorate('--endpoints', url, ...token, 'put', 'k', 'v')).code).toBe(1)
+  await quorate('login', url, '--profile', 'prod', '--password', PASSWORD, ...token)
+  for (const line of ['put k v', 'clusters list', 'upgrade status']) {
+    const { err, code } = await quorate('--profile', 'prod', ...line.split(' '))
+    expect(code, err).toBe(0)
+  }
+  const seen: IncomingHttpHeaders[] = []
+  const source = await serve(({ headers }, response) => {
+    seen.push(headers)
+    response.writeHead(400).end()
+  })
+  await quorate('--profile', 'prod', '--cluster-name', 'new', 'migrate', '--from', source)
+  expect(seen.map((headers) => headers['cf-access-client-secret'])).toContain(undefined)
+  expect(JSON.stringify(seen)).not.toContain('cf-access')
 })

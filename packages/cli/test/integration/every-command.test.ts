@@ -27,6 +27,7 @@ const WITHOUT_ROW: Readonly<Record<string, string>> = {
   dev: 'starts its own cluster',
   etcd: 'starts its own cluster',
   deploy: 'creates this shape in deploy.test.ts',
+  'rotate-password': 'needs wrangler, and runs in deploy.test.ts',
   fault: 'needs a process per member, and runs in runbooks.test.ts',
 }
 
@@ -347,6 +348,23 @@ const ROWS: Readonly<Record<string, () => Promise<void>>> = {
     expect(await run('role list')).toContain('reader\n')
     await run('role delete reader')
     expect(await run('role list')).not.toContain('reader')
+  },
+  async 'user allow'() {
+    await pipe('user allow eve team/ --no-interactive', 'secret')
+    const asEve = async (line: string) => (await attempt(`${line} --user eve:secret`)).code
+    expect([await asEve('put team/a 1'), await asEve('put team0 1')]).toEqual([0, 1])
+    expect(await run('user allow eve team/ --read-only')).toBe(
+      'User eve has the roles: read:team/\n',
+    )
+    expect([await asEve('get team/a'), await asEve('put team/a 2')]).toEqual([0, 1])
+    for (let i = 0; i < 2; i++)
+      expect(await json('user allow Eve@Example.com team/')).toEqual({
+        user: 'eve@example.com',
+        roles: ['readwrite:team/'],
+      })
+    expect((await attempt('get team/a --user eve@example.com:')).err).toContain('failed')
+    await run('role grant-permission read:team/ read secret')
+    expect((await attempt('user allow ann team/ --read-only')).err).toContain('other permissions')
   },
   async 'user revoke-role, user grant-role, user get'() {
     await run('user revoke-role ann app')

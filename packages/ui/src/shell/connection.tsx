@@ -25,7 +25,7 @@ export function Connection({ children }: ConnectionProps) {
   useEffect(connect, [])
   useEffect(() => {
     void session?.ended.then(end)
-    return session?.user == null ? undefined : keepAlive(session)
+    return session?.authorization === undefined ? undefined : keepAlive(session)
   }, [session])
   if (error !== null)
     return (

@@ -2,22 +2,27 @@ import { useState } from 'preact/hooks'
 import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
 import { Logo } from '../parts/logo.tsx'
-import { clusterName, logIn, type Session } from '../session.ts'
+import { accessUser, clusterName, deploymentName, logIn, resume, type Session } from '../session.ts'
 
 export function Login({ onSession }: { readonly onSession: (session: Session | null) => void }) {
   const [error, setError] = useState<string | null>(null)
   const [isBusy, setBusy] = useState(false)
-  const submit = async (event: SubmitEvent) => {
-    event.preventDefault()
-    const fields = new FormData(event.currentTarget as HTMLFormElement)
+  const enter = async (opening: Promise<Session | null>) => {
     setBusy(true)
     setError(null)
     try {
-      onSession(await logIn(String(fields.get('name')), String(fields.get('password'))))
+      const session = await opening
+      if (session !== null) return onSession(session)
+      setError(`${accessUser ?? 'This user'} has no access to this cluster. Ask an administrator.`)
     } catch (thrown) {
       setError(describeError(thrown))
-      setBusy(false)
     }
+    setBusy(false)
+  }
+  const submit = (event: SubmitEvent) => {
+    event.preventDefault()
+    const fields = new FormData(event.currentTarget as HTMLFormElement)
+    void enter(logIn(String(fields.get('name')), String(fields.get('password'))))
   }
   return (
     <main class="alone">
@@ -25,8 +30,18 @@ export function Login({ onSession }: { readonly onSession: (session: Session | n
         <Logo />
         <div>
           <h1>Log in to Quorate</h1>
-          <p class="hint break">Cluster {clusterName}</p>
+          <p class="hint break">
+            Cluster {clusterName} on {deploymentName}
+          </p>
         </div>
+        {accessUser !== null && (
+          <>
+            <button type="button" disabled={isBusy} onClick={() => enter(resume())}>
+              <span class="cut">Continue as {accessUser}</span>
+            </button>
+            <a href="/cdn-cgi/access/logout">Sign out of Cloudflare Access</a>
+          </>
+        )}
         <label>
           Username
           <input name="name" autocomplete="username" required />

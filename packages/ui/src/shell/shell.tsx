@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
 import { ClusterContext, useClusterPolls } from '../cluster/poll.ts'
 import { Toasts } from '../parts/toast.tsx'
-import { clusterName } from '../session.ts'
+import { clusterName, deploymentName } from '../session.ts'
 import { Banners } from './banners.tsx'
 import { Sidebar, type SidebarProps, sectionOf } from './sidebar.tsx'
 
@@ -17,7 +17,7 @@ export function Shell(props: SidebarProps & { readonly children: ComponentChildr
     // After a click in the navigation, continue with the new page.
     if (document.activeElement?.closest('.sidebar')) focusPage()
     scrollTo(0, 0)
-    document.title = `${title}, ${clusterName} – Quorate`
+    document.title = `${title}, ${clusterName} on ${deploymentName} – Quorate`
   }, [title])
   return (
     <div class="shell">

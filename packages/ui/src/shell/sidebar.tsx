@@ -16,7 +16,7 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import { Icon } from '../parts/icon.tsx'
 import { Logo } from '../parts/logo.tsx'
 import { hrefOf, type Route } from '../router.ts'
-import type { Session } from '../session.ts'
+import { deploymentName, type Session } from '../session.ts'
 import { Switcher } from './switcher.tsx'
 import { ThemeMenu } from './theme.tsx'
 
@@ -76,6 +76,12 @@ export function Sidebar({ session, route, onLogOut }: SidebarProps) {
         >
           <Icon of={isOpen ? X : MenuIcon} />
         </button>
+        <p class="identity hint break">
+          <strong>{deploymentName}</strong>
+          <span>
+            {session.user === null ? 'No login required' : `Logged in as ${session.user}`}
+          </span>
+        </p>
       </div>
       <nav aria-label="Main">
         {LINKS.filter(({ to }) => to.page !== 'operations' || session.isRoot).map((link) => (
@@ -92,14 +98,9 @@ export function Sidebar({ session, route, onLogOut }: SidebarProps) {
       <div class="sidebar-bottom">
         <ThemeMenu />
         {session.user !== null && (
-          <button
-            type="button"
-            class="ghost"
-            title={`Logged in as ${session.user}`}
-            onClick={onLogOut}
-          >
+          <button type="button" class="ghost" onClick={onLogOut}>
             <Icon of={LogOut} />
-            Log out
+            {session.authorization === undefined ? 'Switch user' : 'Log out'}
           </button>
         )}
       </div>

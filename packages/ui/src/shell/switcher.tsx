@@ -9,7 +9,7 @@ import { clusterName, deploymentURL, listClusters, type Session } from '../sessi
 
 /**
  * Shows the cluster's name, as a menu if the user may list other clusters. Each cluster has its
- * own users, so the login does not carry over.
+ * own users, so a password login does not carry over.
  */
 export function Switcher({ session }: { readonly session: Session }) {
   const [names, setNames] = useState<readonly string[]>([])
