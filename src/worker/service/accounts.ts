@@ -17,6 +17,7 @@ import type { CallOptions, RequestScope } from '../context/context.ts'
 import { DEFAULT_OPTIONS } from '../context/context.ts'
 import { Method } from '../context/contract.ts'
 import { memoryOwner } from '../context/memory-owner.ts'
+import { reasonOf } from '../context/reason.ts'
 import { audit, authMethodOf } from '../logging/audit.ts'
 import { bodyOrThrow, buildCall, callMember, requestAdmission } from './members.ts'
 
@@ -33,7 +34,10 @@ export async function admitCaller(scope: RequestScope, options: CallOptions): Pr
   const client = scope.ports.client(scope.target, { ...scope, owner })
   const response = await requestAdmission('anyone', client, { ...options, minRevision: 0 })
   const isFromAccess = options.verified?.by === 'access'
-  const isUnknown = isFromAccess && response.code === Code.PermissionDenied
+  // Only the lookup of an unknown cluster is rate limited, so that error would reveal the others.
+  const isUnknown =
+    isFromAccess &&
+    (response.code === Code.PermissionDenied || reasonOf(response) === 'tooManyAttempts')
   if (response.code === Code.Unauthenticated || isUnknown) {
     await audit(scope, { change: 'check_credentials' }, authMethodOf(options), async () => response)
     // A person without a user gets the same error as an anonymous caller, in any cluster.

@@ -55,3 +55,14 @@ test('createQuorate validates its path and environment', () => {
   createQuorate(env, { path: '/a/b', prefix: 'a/' })
   createQuorate(env, { path: undefined, user: undefined, cluster: undefined })
 })
+
+test("an embedded cluster reads the Access identity from the request's ctx", async () => {
+  const vars = { QUORATE_ROOT_PASSWORD: 'the password', QUORATE_ACCESS_AUD: 'tag' }
+  const quorate = createQuorate(Object.assign(vars, env), { path: '/quorate' })
+  const access = { aud: 'tag', getIdentity: async () => ({ email: 'ann@example.com' }) }
+  const userOf = async (ctx?: object) => {
+    const response = await quorate.fetch(new Request('https://app.example/quorate/version'), ctx)
+    return response.headers.get('quorate-access-user')
+  }
+  expect([await userOf({ access }), await userOf()]).toEqual(['ann@example.com', null])
+})

@@ -3,6 +3,7 @@ import '../../harness/digest.ts'
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { emailUser } from '../../../src/base/users.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
+import { NETWORK_TOKEN_BURST } from '../../../src/limits.ts'
 import { callViaBinding } from '../../../src/worker/binding/binding.ts'
 import { accessUser } from '../../../src/worker/identity/cloudflare-access.ts'
 import { b64 } from '../../harness/encoding.ts'
@@ -112,6 +113,31 @@ test('a person without a user cannot tell which clusters and members exist', asy
       const base = `/clusters/${cluster}${member}`
       expect(await reasonOf(d.post(`${base}/v3/kv/put`, PUT)), base).toBe('userEmpty')
       expect(await reasonOf(d.fetch(`${base}/metrics`)), base).toBe('ownerRequired')
+    }
+})
+
+test('the limit on looking up clusters does not reveal which ones exist', async () => {
+  const { d } = await setUp()
+  const name = uniqueName()
+  await d.ok(`/clusters/${name}`, {}, OWNER)
+  d.access = signedIn('stranger@example.com')
+  const from = { 'cf-connecting-ip': '198.51.100.77' }
+  const put = (cluster: string) => reasonOf(d.post(`/clusters/${cluster}/v3/kv/put`, PUT, from))
+  const reasons = new Set()
+  for (let i = 0; i < 2 * NETWORK_TOKEN_BURST; i++) reasons.add(await put(uniqueName()))
+  expect([...reasons]).toEqual([await put(name)])
+})
+
+test('a person without a user cannot wake the cluster', async () => {
+  const d = new Deployment(ENV, REMOTE_ORIGIN)
+  await d.ok('/clusters/default', {}, OWNER)
+  d.cluster.run(600_000)
+  expect(d.cluster.asleep).toBe(true)
+  d.access = signedIn('stranger@example.com')
+  for (const headers of [{}, { 'grpc-metadata-hasleader': 'true', 'quorate-min-revision': '9' }])
+    for (const path of ['kv/put', 'kv/range', 'lease/grant', 'watch']) {
+      expect(await reasonOf(d.post(`/v3/${path}`, PUT, headers))).toBe('userEmpty')
+      expect(d.cluster.asleep, path).toBe(true)
     }
 })
 
