@@ -8,7 +8,7 @@ import {
   userOfPrincipal,
   userOwner,
 } from '../../base/accounts.ts'
-import { Code } from '../../errors.ts'
+import { Code, Errors } from '../../errors.ts'
 import { decode, encode } from '../../etcd/codec.ts'
 import { MAX_ROUTING_CACHE_ENTRIES, RESERVATION_TOUCH_MS } from '../../limits.ts'
 import type { Owner } from '../../ports.ts'
@@ -17,6 +17,7 @@ import type { CallOptions, RequestScope } from '../context/context.ts'
 import { DEFAULT_OPTIONS } from '../context/context.ts'
 import { Method } from '../context/contract.ts'
 import { memoryOwner } from '../context/memory-owner.ts'
+import { reasonOf } from '../context/reason.ts'
 import { audit, authMethodOf } from '../logging/audit.ts'
 import { bodyOrThrow, buildCall, callMember, requestAdmission } from './members.ts'
 
@@ -32,8 +33,16 @@ export async function admitCaller(scope: RequestScope, options: CallOptions): Pr
   if (owner.pool !== UNVERIFIED_POOL) return owner
   const client = scope.ports.client(scope.target, { ...scope, owner })
   const response = await requestAdmission('anyone', client, { ...options, minRevision: 0 })
-  if (response.code === Code.Unauthenticated)
+  const isFromAccess = options.verified?.by === 'access'
+  // Only the lookup of an unknown cluster is rate limited, so that error would reveal the others.
+  const isUnknown =
+    isFromAccess &&
+    (response.code === Code.PermissionDenied || reasonOf(response) === 'tooManyAttempts')
+  if (response.code === Code.Unauthenticated || isUnknown) {
     await audit(scope, { change: 'check_credentials' }, authMethodOf(options), async () => response)
+    // A person without a user gets the same error as an anonymous caller, in any cluster.
+    if (isFromAccess) throw Errors.userEmpty()
+  }
   bodyOrThrow(response)
   return userOwner(scope.target.cluster, response.user ?? '')
 }
