@@ -11,7 +11,6 @@ interface Locked {
   readonly name?: string
   readonly version: string
   readonly integrity?: string
-  readonly dependencies?: Readonly<Record<string, string>>
 }
 
 /**
@@ -31,10 +30,7 @@ export async function lockedRegistry() {
       .map(([, { integrity, ...entry }]) => {
         const file = `${name.split('/').at(-1)}-${entry.version}.tgz`
         const tarball = `${upstream.trim().replace(/\/$/, '')}/${name}/-/${file}`
-        const dependencies = { ...entry.dependencies }
-        // The repository overrides this version, so the lock file has no other.
-        if (dependencies.workerd) dependencies.workerd = '*'
-        return [entry.version, { ...entry, name, dependencies, dist: { integrity, tarball } }]
+        return [entry.version, { ...entry, name, dist: { integrity, tarball } }]
       })
     response.writeHead(versions.length > 0 ? 200 : 404, { 'cache-control': 'no-store' })
     response.end(JSON.stringify({ name, versions: Object.fromEntries(versions) }))

@@ -2,15 +2,15 @@
  * Builds `dist/`, the installable package: the CLI bundled with @quorate/server, the Workers that
  * the server runs (`workers/`), and the Worker that `quorate deploy` uploads (`worker/`).
  */
-import { copyFileSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build, transform } from 'esbuild'
 import { licenses } from '../../../scripts/licenses.ts'
 import { MAX_MEMBERS } from '../../server/src/cluster/options.ts'
 import { bundle, compatibility, WORKER_BUILD_OPTIONS } from '../../server/src/runtime/bundle.ts'
+import { addTemplate, COMMAND_BUILD_OPTIONS, root } from './bundle.ts'
 
-const root = fileURLToPath(new URL('../../..', import.meta.url))
 const server = join(root, 'packages/server/src')
 const dist = fileURLToPath(new URL('../dist', import.meta.url))
 
@@ -20,28 +20,10 @@ function bundleWorker(...[entry, ...rest]: Parameters<typeof bundle>): readonly 
 
 rmSync(dist, { recursive: true, force: true })
 const command = await build({
+  ...COMMAND_BUILD_OPTIONS,
   entryPoints: [fileURLToPath(new URL('../src/main.ts', import.meta.url))],
   outdir: dist,
-  bundle: true,
   splitting: true,
-  platform: 'node',
-  target: 'node20',
-  format: 'esm',
-  conditions: ['@quorate/source'],
-  // Some packages can be bundled only in their ES module form.
-  mainFields: ['module', 'main'],
-  absWorkingDir: root,
-  metafile: true,
-  // CommonJS packages load Node's modules with `require`. Node 20 has no Promise.withResolvers.
-  banner: {
-    js: `import { createRequire as requireFrom } from 'node:module'
-const require = requireFrom(import.meta.url)
-Promise.withResolvers ??= function () {
-  const all = {}
-  all.promise = new this((resolve, reject) => Object.assign(all, { resolve, reject }))
-  return all
-}`,
-  },
   plugins: [
     {
       name: 'prebuilt-workers',
@@ -53,12 +35,7 @@ Promise.withResolvers ??= function () {
   ],
 })
 copyFileSync(join(server, 'runtime/guard.sh'), join(dist, 'guard.sh'))
-for (const name of ['common', 'binding', 'embedded'])
-  cpSync(join(root, 'packages/cli/template', name), join(dist, 'template', name), {
-    recursive: true,
-  })
-// Tells `quorate create` that the registry's packages are ours. A nested `npm run` would hide this.
-if (process.env.npm_command === 'publish') writeFileSync(join(dist, 'published'), '')
+addTemplate(dist)
 writeFileSync(join(dist, 'compatibility.json'), JSON.stringify(compatibility()))
 mkdirSync(join(dist, 'workers'))
 const members = Array.from({ length: MAX_MEMBERS }, (_, i) => `m${i + 1}`)

@@ -24,7 +24,7 @@ const WRANGLER_MIN_NODE = 22
 export function register(program: Command): void {
   const command = program
     .command('create')
-    .argument('<dir>', 'a new or empty directory, which also names the Worker')
+    .argument('[dir]', 'a new or empty directory, which also names the Worker', 'my-app')
     .description(
       prose(`Create a Worker that uses Quorate. It has Hono, typed configuration, seed data and tests.
 
@@ -49,8 +49,10 @@ async function create(dir: string, { embedded, install, start }: CreateOptions):
   if (start && !install) throw usageError('--start cannot be combined with --no-install')
   const agent = process.env.npm_config_user_agent ?? ''
   const manager = /^(pnpm|yarn|bun)\//.exec(agent)?.[1] ?? 'npm'
-  // The package manager reports the user's Node, which may be older than the one running this.
-  const node = Number.parseInt(/ node\/v(\d+)/.exec(agent)?.[1] ?? process.versions.node, 10)
+  // The package manager reports the user's Node, which may be older than the one running this. Bun
+  // reports the version that it imitates.
+  const reported = manager === 'bun' ? undefined : / node\/v(\d+)/.exec(agent)?.[1]
+  const node = Number.parseInt(reported ?? process.versions.node, 10)
   const needsNode = node < WRANGLER_MIN_NODE
   const variant = embedded ? 'embedded' : 'binding'
 
@@ -58,8 +60,8 @@ async function create(dir: string, { embedded, install, start }: CreateOptions):
     const undo = claim(app)
     try {
       warn(`Creating ${name} in ${app}\n`)
-      copyTemplate(app, variant)
-      writeManifest(app, variant, await ownPackages(app, signal), needsNode)
+      copyTemplate(app, variant, manager)
+      writeManifest(app, variant, manager, await ownPackages(app, signal), needsNode)
       if (needsNode) warn(`Wrangler does not run on Node ${node}, so the app gets a newer Node.\n`)
       if (!install) return
       warn(`Installing dependencies with ${manager}\n`)

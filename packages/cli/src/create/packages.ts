@@ -19,8 +19,8 @@ const isClone = import.meta.url.endsWith('.ts')
 export const TEMPLATE = here(isClone ? '../../template' : 'template')
 
 /**
- * Returns the app's dependencies on Quorate. Only a build made by `npm publish` uses the registry,
- * because anyone could own an unpublished name. Any other build packs tarballs into `app`.
+ * Returns the app's dependencies on Quorate. Only a build made by `npm run release` uses the
+ * registry, because anyone could own an unpublished name. Other builds pack tarballs into `app`.
  */
 export async function ownPackages(
   app: string,

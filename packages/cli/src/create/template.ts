@@ -16,14 +16,15 @@ const DEV = {
 const PUBLISH = 'quorate config publish shop/ src/config.ts --profile production'
 
 /** Copies the common files and those of the variant into `app`. */
-export function copyTemplate(app: string, variant: Variant): void {
+export function copyTemplate(app: string, variant: Variant, manager: string): void {
   const folders = ['common', variant].map((name) => join(TEMPLATE, name))
   for (const folder of folders) cpSync(folder, app, { recursive: true })
   // npm leaves a .gitignore out of a package.
   renameSync(join(app, 'gitignore'), join(app, '.gitignore'))
   const render = (file: string, from: readonly string[]) => {
     const text = from.map((folder) => readFileSync(join(folder, file), 'utf8')).join('\n')
-    writeFileSync(join(app, file), text.replace('my-app', basename(app)))
+    const named = text.replace('my-app', basename(app))
+    writeFileSync(join(app, file), named.replaceAll('npm run', `${manager} run`))
   }
   render('README.md', folders)
   render('wrangler.jsonc', [app])
@@ -33,11 +34,19 @@ export function copyTemplate(app: string, variant: Variant): void {
 export function writeManifest(
   app: string,
   variant: Variant,
+  manager: string,
   own: Readonly<Record<string, string>>,
   needsNode: boolean,
 ): void {
   const pinned = (...names: (keyof typeof repository.devDependencies)[]) =>
     Object.fromEntries(names.map((name) => [name, repository.devDependencies[name]]))
+  // Each package manager has its own list of the dependencies that may run install scripts.
+  const { allowScripts } = repository
+  const trusted = Object.keys(allowScripts)
+  if (manager === 'pnpm') {
+    const lines = trusted.map((name) => `  ${name}: true\n`)
+    writeFileSync(join(app, 'pnpm-workspace.yaml'), `allowBuilds:\n${lines.join('')}`)
+  }
   const manifest = {
     name: basename(app),
     private: true,
@@ -49,11 +58,13 @@ export function writeManifest(
       deploy: 'wrangler deploy',
     },
     dependencies: { ...own, ...pinned('hono', 'zod') },
+    // The local cluster and the tests use Wrangler's workerd.
     devDependencies: {
-      ...pinned('@cloudflare/workers-types', 'typescript', 'vitest', 'workerd', 'wrangler'),
+      ...pinned('@cloudflare/workers-types', 'typescript', 'vitest', 'wrangler'),
       ...(needsNode && pinned('node')),
     },
-    allowScripts: repository.allowScripts,
+    allowScripts,
+    ...(manager === 'bun' && { trustedDependencies: trusted }),
   }
   writeFileSync(join(app, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
 }
