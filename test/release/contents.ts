@@ -8,7 +8,10 @@ import { b64, latin1Bytes } from '../harness/encoding.ts'
 import { call, RESPONSE_MS } from './api.ts'
 
 /** The contents of `contents.json`, by cluster name. */
-export type Recording = Record<string, { members: string[]; contents: Contents }>
+export type Recording = Record<
+  string,
+  { members: string[]; contents: Contents; origins?: readonly Json[] }
+>
 
 export interface Contents {
   readonly authEnabled: boolean
@@ -25,7 +28,7 @@ export interface Contents {
 const TTL_S = 100 * 365 * 24 * 3600
 const ALL_KEYS = { key: b64('\0'), range_end: b64('\0') }
 
-/** Writes keys with history, deletes, a compaction, leases, users and roles. */
+/** Writes keys with history, deletes, a compaction, a schema, leases, users and roles. */
 export async function writeContents(url: string, name: string): Promise<void> {
   const put = (key: string, value: string | Uint8Array, lease = 0) =>
     call(url, '/v3/kv/put', { key: b64(latin1Bytes(key)), value: b64(value), lease })
@@ -47,6 +50,9 @@ export async function writeContents(url: string, name: string): Promise<void> {
   })
   await call(url, '/v3/kv/deleterange', { key: b64('deleted/'), range_end: b64('deleted0') })
   await put('deleted/a', 'created again')
+  await put('_quorate/schemas/typed/', '{"type":"object","properties":{"on":{"type":"boolean"}}}')
+  const explained = { key: b64('typed/on'), value: b64('true'), quorate_message: 'turn it on' }
+  await call(url, '/v3/kv/put', explained)
 
   for (const ID of [1, 2, 3]) await call(url, '/v3/lease/grant', { ID, TTL: TTL_S + ID })
   await put('leased/a', 'a', 1)
@@ -117,6 +123,13 @@ export async function readContents(url: string): Promise<Contents> {
 
   const authEnabled = 'authorization' in headers
   return { authEnabled, revisions, hash: Number(hash), leases, users, roles }
+}
+
+/** Returns the time and message of the revisions of `typed/on`. Snapshots do not keep them. */
+export async function readOrigins(url: string): Promise<Json[]> {
+  const [request, headers] = [{ key: b64('typed/on') }, await logIn(url, 'root')]
+  const { revisions } = await call<{ revisions: Json[] }>(url, '/v3/history', request, headers)
+  return revisions.map(({ time, message }) => ({ time, message }))
 }
 
 function formatKv({ key, value, create_revision, mod_revision, version, lease }: Json): string {

@@ -10,7 +10,7 @@ import { dirname, join, relative } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { root, waitForUrl } from '../harness/processes.ts'
 import { addMember, call, eventually, memberNames } from './api.ts'
-import { type Recording, readContents, writeContents } from './contents.ts'
+import { type Recording, readContents, readOrigins, writeContents } from './contents.ts'
 import { extractCommit, filesOf, type Release, startCommit } from './releases.ts'
 
 const dir = mkdtempSync(join(tmpdir(), 'quorate-record-'))
@@ -45,6 +45,7 @@ async function runRelease(): Promise<{ format: number; recording: Recording }> {
     const members = await memberNames(tenant)
     await call(tenant, '/v3/auth/enable')
     recording.tenant = { members, contents: await eventually(() => readContents(tenant)) }
+    recording.default.origins = await readOrigins(url)
     const status = await fetch(`${url}/clusters/default/upgrade`)
     const { format } = (await status.json()) as { format?: number }
     if (format === undefined) throw new Error(`the upgrade status failed: HTTP ${status.status}`)

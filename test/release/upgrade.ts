@@ -1,7 +1,7 @@
 /**
- * The upgrade test: `npm run test:extended -- --only upgrade`. Under load, it takes a deployment
- * from the newest recorded release to the working tree, rolls it back, upgrades it again and
- * finalizes it. The last line of output is "N passed, N failed".
+ * The upgrade test: `node test/release/upgrade.ts [--from VERSION]`. Under load, it takes a
+ * deployment from a recorded release, by default the newest, to the working tree, rolls it back,
+ * upgrades it again and finalizes it. The last line of output is "N passed, N failed".
  */
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -31,7 +31,13 @@ interface UpgradeStatus {
 
 const MAX_LEADER_ATTEMPTS = 5
 
-const { seed } = parseArgs({ options: { seed: { type: 'string', default: '1' } } }).values
+const releases = recordedReleases()
+const { seed, from } = parseArgs({
+  options: {
+    seed: { type: 'string', default: '1' },
+    from: { type: 'string', default: releases[0].version },
+  },
+}).values
 const dir = mkdtempSync(join(tmpdir(), 'quorate-upgrade-'))
 const namedClusters: string[] = []
 let deployment: MixedDeployment
@@ -44,7 +50,8 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
 
 const checker = await step('build the checker', () => buildChecker(dir))
 await step('old release', async () => {
-  const [release] = recordedReleases()
+  const release = releases.find(({ version }) => version === from)
+  assert(release !== undefined, `release ${from} is not recorded`)
   deployment = await MixedDeployment.start(release, dir)
   const { old, new: next } = deployment.builds
   console.log(`upgrading release ${release.version} from format ${old.format} to ${next.format}`)

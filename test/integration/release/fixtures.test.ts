@@ -6,7 +6,7 @@ import { post } from '../../chaos/api.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { start, temporaryDir, waitForUrl } from '../../harness/processes.ts'
 import { call, eventually, RESPONSE_MS } from '../../release/api.ts'
-import { logIn, type Recording, readContents } from '../../release/contents.ts'
+import { logIn, type Recording, readContents, readOrigins } from '../../release/contents.ts'
 import { filesOf, recordedReleases } from '../../release/releases.ts'
 
 test.for(recordedReleases())(
@@ -19,11 +19,12 @@ test.for(recordedReleases())(
     expect(Object.keys(recording)).toEqual(expect.arrayContaining(['default', 'tenant']))
     const base = await waitForUrl(start(['--port', '0', '--data-dir', dir], { direct: true }))
 
-    for (const [name, { members, contents }] of Object.entries(recording)) {
+    for (const [name, { members, contents, origins }] of Object.entries(recording)) {
       const url = `${base}/clusters/${name}`
       for (const member of members) {
         const served = await eventually(() => readContents(`${url}/members/${member}`))
         expect(served, `${name}/${member}`).toEqual(contents)
+        if (origins) expect(await readOrigins(`${url}/members/${member}`)).toEqual(origins)
       }
 
       const snapshot = await fetch(`${url}/snapshot`, { headers: await logIn(url, 'root') })
@@ -38,6 +39,13 @@ test.for(recordedReleases())(
       for (const cluster of [url, copy]) {
         const ann = await logIn(cluster, 'ann')
         await call(cluster, '/v3/kv/put', { key: b64('app/new') }, ann)
+        // Releases that record origins also record a schema.
+        if (origins) {
+          const invalid = { key: b64('typed/on'), value: b64('1') }
+          const root = await logIn(cluster, 'root')
+          const put = post(cluster, '/v3/kv/put', invalid, RESPONSE_MS, root)
+          await expect(put).rejects.toThrow('expected true or false')
+        }
         if (!contents.authEnabled) continue
         const denied = post(cluster, '/v3/kv/put', { key: b64('empty') }, RESPONSE_MS, ann)
         await expect(denied).rejects.toThrow('permission denied')
