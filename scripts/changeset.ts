@@ -1,17 +1,24 @@
 /**
  * `npm run changeset -- …`: runs changesets, including for the root package. Changesets only sees
  * workspaces, but npm warns on every install if the root is a workspace. This script therefore
- * lists the root as a workspace only while changesets runs.
+ * lists the root as a workspace only while changesets runs. After `version`, it updates the other
+ * files that contain the version.
  */
-import { spawnSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 
 const [globs, withRoot] = ['"workspaces": [', '"workspaces": [\n    ".",']
-change(globs, withRoot)
+change('package.json', globs, withRoot)
 const { status } = spawnSync('changeset', process.argv.slice(2), { stdio: 'inherit' })
-change(withRoot, globs)
+change('package.json', withRoot, globs)
+if (status === 0 && process.argv[2] === 'version') {
+  const { version } = JSON.parse(readFileSync('package.json', 'utf8'))
+  change('src/version.ts', /(?<=QUORATE_VERSION = ').*(?=')/, version)
+  for (const args of ['install --package-lock-only', 'run -s openapi'])
+    execFileSync('npm', args.split(' '), { stdio: 'inherit' })
+}
 process.exit(status ?? 1)
 
-function change(from: string, to: string): void {
-  writeFileSync('package.json', readFileSync('package.json', 'utf8').replace(from, to))
+function change(file: string, from: string | RegExp, to: string): void {
+  writeFileSync(file, readFileSync(file, 'utf8').replace(from, to))
 }
