@@ -12,7 +12,7 @@ const MAX_COLUMNS = 100
 /** The maximum lines of code in a class, which should have a single responsibility. */
 const MAX_CLASS_LINES = 300
 const COMMENT_LINE = /^\s*(?:\/\*|\*|\/\/)/
-const GENERATED = /\/generated\//
+const GENERATED = /\/generated\/|CHANGELOG\.md$/
 
 const sources = read('{src,packages/*/src}/**/*.{ts,tsx}')
 const problems: string[] = []
