@@ -32,6 +32,7 @@ const env = {
   ...registry.env,
   PATH: [installTools(join(dir, 'tools'), ...tools), ...path].join(delimiter),
   npm_config_yes: 'true',
+  npm_config_prefer_offline: 'true',
   NO_COLOR: '1',
   PORT: '0',
   XDG_CONFIG_HOME: join(dir, 'config'),
