@@ -103,8 +103,8 @@ With wrangler dev running, open http://localhost:8787/quorate/ui, or run:
 
   quorate --endpoints http://localhost:8787/quorate ls
 `
-const NEXT_SERVICE = `Next, install quorate and @quorate/client. They are not on npm yet, so pack them
-from a clone of the repository (see docs/getting-started/quickstart.md).
+const NEXT_SERVICE = `Next, install @quorate/client. It is not on npm yet, so pack it from a clone of
+the repository (see docs/getting-started/quickstart.md).
 
 Then connect from your Worker:
 
