@@ -42,7 +42,6 @@ import { jurisdictionOption, placementEnv, printWarnings, warnAboutRegions } fro
 import { APP_USER, DEFAULT_SERVICE, serviceEntry } from '../project/binding.ts'
 import { environmentOption } from '../project/environment.ts'
 import { deploymentOf } from '../project/local.ts'
-import { runWrangler } from '../project/wrangler.ts'
 import { usageError } from '../ranges.ts'
 import { checkReplicaRegions } from '../replicas.ts'
 
