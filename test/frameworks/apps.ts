@@ -7,20 +7,33 @@ export interface App {
   readonly wrangler: object
   /** These include the route `/probe`, which lib/probe.server.js serves. */
   readonly files: Readonly<Record<string, string>>
-  /** Another way to serve the build, which the guide does not show. */
-  readonly preview?: string
-  /** A failure that the guide works around, in an app that does not import Quorate. */
-  readonly control?: {
-    readonly files: Readonly<Record<string, string>>
-    readonly build?: string
-    readonly serve: string
-    readonly error: RegExp
-  }
+  /** The `build` script in package.json, if a tool runs it. */
+  readonly build?: string
+  readonly controls?: readonly Control[]
 }
 
+/** A failure that the guide blames on the framework, in an app that does not import Quorate. */
+export interface Control {
+  readonly title: string
+  readonly files: Readonly<Record<string, string>>
+  /** The last command starts a server. */
+  readonly commands: readonly string[]
+  readonly error: RegExp
+}
+
+export const INSTALL = 'npm install --save-exact --prefer-offline --no-audit --no-fund'
 export const COMMON_PACKAGES = { wrangler: '4.173.1', zod: '4.6.6' }
 const REACT = { react: '19.3.1', 'react-dom': '19.3.1' }
 const VITE = { vite: '8.4.6' }
+
+const PLAIN_SVELTEKIT = {
+  'vite.config.js': `import adapter from '@sveltejs/adapter-cloudflare'
+import { sveltekit } from '@sveltejs/kit/vite'
+export default { plugins: [sveltekit({ adapter: adapter() })] }`,
+  'src/routes/+page.server.js': `import { text } from '../../lib/text.js'
+export const load = () => ({ text })`,
+  'src/routes/+page.svelte': '<script>let { data } = $props()</script>{data.text}',
+}
 
 /** Exercises the parts of the client that depend on the runtime or on the bundler. */
 export const PROBE = `import { q } from './quorate.server.js'
@@ -28,7 +41,7 @@ export const PROBE = `import { q } from './quorate.server.js'
 const cache = q.cached('cached/')
 const checks = {
   runtime: () => navigator.userAgent,
-  cached: () => cache.get('value').text(),
+  cached: () => cache.get('cached/value').text(),
   async large() {
     await q.put('large', 'x'.repeat(200_000))
     return (await q.get('large').text()).length
@@ -95,24 +108,31 @@ export const GET = ({ request }) => probe(request)`,
       'src/routes/probe/+server.js': `import { probe } from '../../../lib/probe.server.js'
 export const GET = ({ request }) => probe(request)`,
     },
-    preview: 'vite preview',
-    control: {
-      files: {
-        'vite.config.js': `import adapter from '@sveltejs/adapter-cloudflare'
-import { sveltekit } from '@sveltejs/kit/vite'
-export default { plugins: [sveltekit({ adapter: adapter() })] }`,
-        'lib/text.js': "import { z } from 'zod'\nexport const text = z.string().parse('a')",
-        'src/routes/+page.server.js':
-          "import { text } from '../../lib/text.js'\nexport const load = () => ({ text })",
-        'src/routes/+page.svelte': '<script>let { data } = $props()</script>{data.text}',
+    controls: [
+      {
+        title: 'the first request without optimizeDeps',
+        files: {
+          ...PLAIN_SVELTEKIT,
+          'lib/text.js': "import { z } from 'zod'\nexport const text = z.string().parse('a')",
+        },
+        commands: ['vite dev'],
+        error: /Cannot read properties of null/,
       },
-      serve: 'vite dev',
-      error: /Cannot read properties of null/,
-    },
+      {
+        title: 'vite preview',
+        files: {
+          ...PLAIN_SVELTEKIT,
+          'lib/text.js': "import { env } from 'cloudflare:workers'\nexport const text = typeof env",
+        },
+        commands: ['vite build', 'vite preview'],
+        error: /Received protocol 'cloudflare:'/,
+      },
+    ],
   },
   next: {
     title: 'Next.js',
-    packages: { ...REACT, next: '16.5.3', '@opennextjs/cloudflare': '1.20.18' },
+    build: 'next build',
+    packages: { ...REACT, next: '16.4.6', '@opennextjs/cloudflare': '1.20.18' },
     wrangler: {
       main: '.open-next/worker.js',
       assets: { binding: 'ASSETS', directory: '.open-next/assets' },
@@ -125,16 +145,17 @@ export default defineCloudflareConfig()`,
       'app/probe/route.js': `import { probe } from '../../lib/probe.server.js'
 export const GET = (request) => probe(request)`,
     },
-    control: {
-      files: {
-        'package.json': '{ "type": "module", "scripts": { "build": "next build" } }',
-        'next.config.js': 'export default {}',
-        'app/page.jsx': `export const dynamic = 'force-dynamic'
+    controls: [
+      {
+        title: 'the built Worker of Next.js 16.5',
+        files: {
+          'next.config.js': 'export default {}',
+          'app/page.jsx': `export const dynamic = 'force-dynamic'
 export default function Home() { return <h1>Home</h1> }`,
+        },
+        commands: [`${INSTALL} next@16.5.3`, 'opennextjs-cloudflare build', 'wrangler dev'],
+        error: /then is not a function|Dynamic require of/,
       },
-      build: 'opennextjs-cloudflare build',
-      serve: 'wrangler dev',
-      error: /then is not a function/,
-    },
+    ],
   },
 }

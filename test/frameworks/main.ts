@@ -21,7 +21,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { cleanUpOnSignals, runCleanups, temporaryDir } from '../../bench/cleanup.ts'
 import { kill, root } from '../harness/processes.ts'
-import { APPS, type App, COMMON_PACKAGES, PROBE } from './apps.ts'
+import { APPS, type App, COMMON_PACKAGES, type Control, INSTALL, PROBE } from './apps.ts'
 import { eventually, guideSection, Project } from './project.ts'
 
 type Server = Awaited<ReturnType<Project['serve']>>
@@ -34,14 +34,11 @@ const [INIT = '', SET_BANNER = ''] = SET_UP.commands
 /** Replaces everything but the installed packages with the app and `files`. */
 function reset(project: Project, app: App, files: Readonly<Record<string, string>>): void {
   mkdirSync(project.dir, { recursive: true })
-  const stale = readdirSync(project.dir).filter(
-    (name) => !/^(node_modules|package-lock)/.test(name),
-  )
+  const stale = readdirSync(project.dir).filter((name) => !/^(node_modules|package)/.test(name))
   for (const name of [...stale, 'node_modules/.vite'])
     rmSync(join(project.dir, name), { recursive: true, force: true })
   const compatibility = { compatibility_date: '2026-09-30', compatibility_flags: ['nodejs_compat'] }
   project.write({
-    'package.json': '{ "type": "module" }',
     'wrangler.jsonc': JSON.stringify({ name: 'shop', ...compatibility, ...app.wrangler }),
     ...app.files,
     'lib/probe.server.js': 'export const probe = () => new Response()',
@@ -54,17 +51,20 @@ async function install(project: Project, app: App, tarballs: readonly string[]):
   reset(project, app, { ...guide, 'lib/probe.server.js': PROBE })
   for (const name of ['package-lock.json', 'node_modules/quorate', 'node_modules/@quorate'])
     rmSync(join(project.dir, name), { recursive: true, force: true })
+  project.write({
+    'package.json': JSON.stringify({ type: 'module', scripts: { build: app.build } }),
+  })
   const versions = Object.entries({ ...COMMON_PACKAGES, ...app.packages })
   const packages = [...versions.map((pair) => pair.join('@')), ...tarballs]
-  await project.run(`npm install --prefer-offline --no-audit --no-fund ${packages.join(' ')}`)
+  await project.run(`${INSTALL} ${packages.join(' ')}`)
   await project.run(`${INIT} --yes`)
 }
 
 /** If this fails, the framework has been fixed, so remove the workaround from the guide. */
-async function checkControl(project: Project, app: App, control: NonNullable<App['control']>) {
+async function checkControl(project: Project, app: App, control: Control) {
   reset(project, app, control.files)
-  if (control.build) await project.run(control.build)
-  const server = await project.serve(control.serve)
+  for (const command of control.commands.slice(0, -1)) await project.run(command)
+  const server = await project.serve(control.commands.at(-1) ?? '')
   await assert.rejects(server.get('/'), /: 500 /)
   await server.waitFor(control.error)
   await server.stop()
@@ -126,7 +126,13 @@ export default { fetch: async (_, env) => new Response(await connect(env.QUORATE
 
 function stepsOf(project: Project, app: App, home: string, tarballs: readonly string[]) {
   const [dev = '', build = '', built = ''] = guideSection(app.title).commands
-  const { control } = app
+  const controls = (app.controls ?? []).map(
+    (control) =>
+      [
+        `control: ${control.title} also fails without Quorate`,
+        () => checkControl(project, app, control),
+      ] as const,
+  )
   const expectBanner = async (server: Server, text: string) =>
     assert.equal(/<h1[^>]*>(.*?)<\/h1>/.exec(await server.get('/'))?.[1], text)
   const isStopped = () => !existsSync(join(project.dir, DATA, 'members.json'))
@@ -163,14 +169,6 @@ function stepsOf(project: Project, app: App, home: string, tarballs: readonly st
       assert.match(await cli('quorate get shop/banner'), /Shared/)
       await cluster.stop()
     },
-    ...(app.preview && {
-      async [`works in ${app.preview}`]() {
-        await project.run(build)
-        const server = await project.serve(app.preview ?? '')
-        await expectBanner(server, 'Summer sale')
-        await server.stop()
-      },
-    }),
     async 'works as a built Worker, and refreshes in the background'() {
       const server = await project.serve(built)
       assert.equal(await server.get('/probe?check=runtime'), 'Cloudflare-Workers')
@@ -180,10 +178,7 @@ function stepsOf(project: Project, app: App, home: string, tarballs: readonly st
       await server.stop()
       await eventually(isStopped)
     },
-    ...(control && {
-      "fails without the guide's workaround, also without Quorate": () =>
-        checkControl(project, app, control),
-    }),
+    ...Object.fromEntries(controls),
   }
 }
 

@@ -20,7 +20,6 @@ export function guideSection(title: string) {
   for (const [, language, code = ''] of section.matchAll(/^```(\w+)\n(.*?)^```/gms)) {
     const path = /^(?:\/\/|<!--) (\S+)/m.exec(code)?.[1]
     if (language === 'sh') commands.push(...(code.match(/(?<=^npx ).*?(?= *(#|$))/gm) ?? []))
-    else if (language === 'jsonc' && path) files[path] = code.replace(/.*\n/, '')
     // Use a free port instead of 2379.
     else if (path) files[path] = code.replace('quorate({', "quorate({ args: ['--port', '0'],")
     else assert.fail(`a block in "${title}" has no path`)
