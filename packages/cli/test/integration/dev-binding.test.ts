@@ -155,7 +155,7 @@ test('the Vite plugin keeps one cluster across a restart, and stops it with the 
 import { getDefaultDevRegistryPath } from 'miniflare'
 import { createServer, preview } from 'vite'
 import { quorate } from ${JSON.stringify(join(root, 'packages/cli/bin/vite.js'))}
-const schemas = { 'app/': '../config.ts' }
+const schemas = { 'app/': '../src/config.ts' }
 const plugins = [quorate({ schemas, args: ['--port', '0', '--together', '--service', 'store'] })]
 const server = await createServer({ root: 'web', plugins, server: { host: '127.0.0.1', port: 0 } })
 await server.listen()
