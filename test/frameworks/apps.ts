@@ -26,15 +26,6 @@ export const COMMON_PACKAGES = { wrangler: '4.173.1', zod: '4.6.6' }
 const REACT = { react: '19.3.1', 'react-dom': '19.3.1' }
 const VITE = { vite: '8.4.6' }
 
-const PLAIN_SVELTEKIT = {
-  'vite.config.js': `import adapter from '@sveltejs/adapter-cloudflare'
-import { sveltekit } from '@sveltejs/kit/vite'
-export default { plugins: [sveltekit({ adapter: adapter() })] }`,
-  'src/routes/+page.server.js': `import { text } from '../../lib/text.js'
-export const load = () => ({ text })`,
-  'src/routes/+page.svelte': '<script>let { data } = $props()</script>{data.text}',
-}
-
 /** Exercises the parts of the client that depend on the runtime or on the bundler. */
 export const PROBE = `import { q } from './quorate.server.js'
 
@@ -110,18 +101,14 @@ export const GET = ({ request }) => probe(request)`,
     },
     controls: [
       {
-        title: 'the first request without optimizeDeps',
-        files: {
-          ...PLAIN_SVELTEKIT,
-          'lib/text.js': "import { z } from 'zod'\nexport const text = z.string().parse('a')",
-        },
-        commands: ['vite dev'],
-        error: /Cannot read properties of null/,
-      },
-      {
         title: 'vite preview',
         files: {
-          ...PLAIN_SVELTEKIT,
+          'vite.config.js': `import adapter from '@sveltejs/adapter-cloudflare'
+import { sveltekit } from '@sveltejs/kit/vite'
+export default { plugins: [sveltekit({ adapter: adapter() })] }`,
+          'src/routes/+page.server.js': `import { text } from '../../lib/text.js'
+export const load = () => ({ text })`,
+          'src/routes/+page.svelte': '<script>let { data } = $props()</script>{data.text}',
           'lib/text.js': "import { env } from 'cloudflare:workers'\nexport const text = typeof env",
         },
         commands: ['vite build', 'vite preview'],

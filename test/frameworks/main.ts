@@ -60,7 +60,7 @@ async function install(project: Project, app: App, tarballs: readonly string[]):
   await project.run(`${INIT} --yes`)
 }
 
-/** If this fails, the framework has been fixed, so remove the workaround from the guide. */
+/** If this fails, the framework has been fixed, so remove the warning from the guide. */
 async function checkControl(project: Project, app: App, control: Control) {
   reset(project, app, control.files)
   for (const command of control.commands.slice(0, -1)) await project.run(command)

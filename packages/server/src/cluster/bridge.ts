@@ -74,7 +74,7 @@ function fail(error) {
 }
 const UNSUPPORTED = 'cannot turn off the inspector of this Wrangler. Update Wrangler and Quorate, or pass --no-service.'
 
-// Wrangler and getPlatformProxy use one dev registry, and Cloudflare's Vite plugin uses Miniflare's.
+// Wrangler and getPlatformProxy use one dev registry, and Cloudflare's Vite plugin uses another.
 // An app may use either, so link the entry into the second.
 function share({ name, dev }) {
   const miniflare = require('node:module').createRequire(main)('miniflare')
