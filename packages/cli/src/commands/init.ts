@@ -107,11 +107,14 @@ function configEdits(
   names: readonly string[],
   additionsOf: (config: Config, environment: Environment) => Addition[],
 ): Edit[] {
-  const { file, text: after } = names.reduce((before, name) => {
-    const environment = environmentOf(before, name)
-    const rpc = { path: environment.pathOf('compatibility_flags'), entry: 'rpc' }
-    const additions = additionsOf(before, environment)
-    return applyAdditions(before, lacksRpc(environment.data) ? [...additions, rpc] : additions)
+  const { file, text: after } = names.reduce((current, name) => {
+    const environment = environmentOf(current, name)
+    const needed = [
+      ...additionsOf(current, environment),
+      ...(lacksRpc(environment.data) ? [RPC] : []),
+    ]
+    const placed = needed.map((item) => ({ ...item, path: environment.pathOf(item.path) }))
+    return applyAdditions(current, placed)
   }, config)
   return after === config.text ? [] : [{ file, before: config.text, after }]
 }
@@ -125,7 +128,7 @@ function embeddedEdits(config: Config, names: readonly string[]): Edit[] {
 }
 
 /** Returns the settings that make the members run as the Worker's own Durable Objects. */
-function embeddedAdditions(config: Config, { data, pathOf }: Environment): Addition[] {
+function embeddedAdditions(config: Config, { data }: Environment): Addition[] {
   const bindings = ['durable_objects', 'bindings']
   const existing = listAt(data, bindings).find(({ name }) => name === MEMBERS)
   if (
@@ -134,20 +137,18 @@ function embeddedAdditions(config: Config, { data, pathOf }: Environment): Addit
   )
     throw bindingConflict(config, MEMBERS)
   const entry = { name: MEMBERS, class_name: CLASS }
-  const additions = [
+  return [
     ...(existing === undefined ? [{ path: bindings, entry }] : []),
     ...storage(data),
     ...(lacksRequestSignal(data) ? [SIGNAL] : []),
   ]
-  return additions.map(({ path: [setting = '', ...rest], ...addition }) => {
-    return { ...addition, path: [...pathOf(setting), ...rest] }
-  })
 }
 
 /**
  * Without this flag, a caller that has disconnected can still acquire the lock it was waiting for.
  */
 const SIGNAL: Addition = { path: ['compatibility_flags'], entry: 'enable_request_signal' }
+const RPC: Addition = { path: ['compatibility_flags'], entry: 'rpc' }
 
 /**
  * Declares the Durable Object class. Uses `exports` if the configuration already has that section,

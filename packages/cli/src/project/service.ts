@@ -20,7 +20,7 @@ interface ServiceOptions {
  */
 export function serviceAdditions(
   config: Config,
-  { name, data, pathOf }: Environment,
+  { name, data }: Environment,
   { service, appUser, clusterName, isExact }: ServiceOptions,
 ): Addition[] {
   const named = typeof service === 'string' ? service : undefined
@@ -32,8 +32,8 @@ export function serviceAdditions(
     .find((bindings) => bindings.length > 0)
   return (models ?? [fresh]).flatMap((model) => {
     const binding = String(model.binding)
-    const path = pathOf('services')
-    const existing = listAt(data, ['services']).find((entry) => entry.binding === binding)
+    const path = ['services']
+    const existing = listAt(data, path).find((entry) => entry.binding === binding)
     if (existing === undefined) {
       const flags = {
         ...(appUser && { user: appUser }),
