@@ -123,6 +123,12 @@ export const MAX_AUTH_WAITERS = 2000
 export const AUTH_WAIT_MS = 30_000
 
 /**
+ * How long after the start of its request or session root can log in, if the deployment has a root
+ * password. If exceeded: `deadlineExceeded`. Test: `test/worker/identity/old-root-password.test.ts`
+ */
+export const ROOT_LOGIN_AGE_MS = 30_000
+
+/**
  * The number of wrong passwords that an isolate caches. Repeating one does not count against the
  * user's rate limit. If exceeded: the oldest is evicted. Test:
  * `test/worker/identity/password-guessing.test.ts`

@@ -107,6 +107,7 @@ export class App<E extends EdgeEnv> {
     const { address, network } = asserted ?? clientAddress(remoteAddress(headers, isLocal))
     return {
       env,
+      startedAt: Date.now(),
       ports: this.#ports,
       target,
       authRequired,

@@ -23,6 +23,7 @@ export function testContext<E extends object>(
   const env = overrides.env ?? ({} as E)
   return {
     env,
+    startedAt: Date.now(),
     ports,
     target: { cluster: 'default', member: null },
     authRequired: false,

@@ -159,6 +159,7 @@ function requestScope<E extends BindingEnv>(
   const { target, verified } = bound
   return {
     env,
+    startedAt: Date.now(),
     ports: boundPorts(ports, bound),
     target,
     // Bindings skip the edge's token check. `boundPorts` tells members whether auth is required.

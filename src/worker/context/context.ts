@@ -73,6 +73,8 @@ export const AS_ADMIN: CallOptions = {
 /** The part of the context that is known before the caller is identified. */
 export interface RequestScope<E = unknown> {
   readonly env: E
+  /** When the request or session started, in epoch milliseconds. `env` dates from that time. */
+  readonly startedAt: number
   readonly ports: EdgePorts<E>
   readonly target: Target
   /** Whether this entry point rejects anonymous callers and hides which clusters exist. */

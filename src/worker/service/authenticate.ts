@@ -13,6 +13,7 @@ import {
   NETWORK_LOGIN_BURST,
   NETWORK_LOGINS_PER_SECOND,
   PROPOSAL_TIMEOUT_MS,
+  ROOT_LOGIN_AGE_MS,
   USER_LOGIN_BURST,
   USER_LOGINS_PER_SECOND,
 } from '../../limits.ts'
@@ -103,10 +104,13 @@ async function fetchAuthRecord({
 type Charge = 'recordSuccess' | 'recordFailure' | 'refundUser' | 'cancel'
 
 /** Runs a login attempt that the rate limiter has allowed, and records its result exactly once. */
-async function runAndSettle(login: LoginAttempt, env: AuthEnv): Promise<CallResponse> {
+async function runAndSettle(
+  login: LoginAttempt,
+  scope: RequestScope<AuthEnv>,
+): Promise<CallResponse> {
   let charge = 'recordFailure' as Charge
   try {
-    return await attemptLogin(login, env, (outcome) => {
+    return await attemptLogin(login, scope, (outcome) => {
       charge = outcome
     })
   } finally {
@@ -123,7 +127,7 @@ async function runAndSettle(login: LoginAttempt, env: AuthEnv): Promise<CallResp
  */
 async function attemptLogin(
   login: LoginAttempt,
-  env: AuthEnv,
+  { env, startedAt }: RequestScope<AuthEnv>,
   charge: (as: Charge) => void,
 ): Promise<CallResponse> {
   for (let round = 0; round < MAX_STALE_CHECKS; round++) {
@@ -133,6 +137,9 @@ async function attemptLogin(
       if (error instanceof EtcdError && error.code === Code.Unavailable) charge('cancel')
       throw error
     })
+    // A request outlives a rotation of the root password, and `env` then has the old one.
+    if (login.limiterKey === ROOT && Date.now() - startedAt > ROOT_LOGIN_AGE_MS)
+      throw new EtcdError(Code.DeadlineExceeded, 'quorate: root must log in with a new request')
     const { revision, password, decoy, noPassword, response, cluster } = record
     if (noPassword && !login.options.authRequired) {
       await report(Method.AUTH_WRONG, login)
@@ -241,7 +248,7 @@ export async function authenticate(
       : { name, limiterKey: user, password, client, options: anonymous, network, waitUntil }
   await whenNotBusy(() => takeAttempt(user, network), waitMs)
   const response = await audit(context, change, 'password', async () => {
-    if (login !== null) return runAndSettle(login, context.env)
+    if (login !== null) return runAndSettle(login, context)
     loginLimiter.recordFailure(null, network)
     await checkPassword(password, EMPTY, context.env)
     throw Errors.authFailed()

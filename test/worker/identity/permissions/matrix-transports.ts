@@ -128,7 +128,7 @@ async function overSocket(socket: WebSocket, request?: object): Promise<Outcome>
 }
 
 /** With a `token`, the call uses its own login instead of the identity that opened the session. */
-async function inSession(
+export async function inSession(
   opening: Promise<Response>,
   rpc: Rpc,
   request: Uint8Array,
