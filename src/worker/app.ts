@@ -67,6 +67,9 @@ export class App<E extends EdgeEnv> {
     } catch (e) {
       response = httpErrorResponse(toEtcdError(e, trace))
     }
+    // CORS would let a page on a sibling subdomain read the response from the browser's cache.
+    if (request.method === 'GET' && context?.authRequired && !response.headers.has('cache-control'))
+      response.headers.set('cache-control', 'no-store')
     const path = context !== null && PATHS.has(context.path) ? context.path : 'other'
     countRequest(context?.target.cluster ?? DEFAULT_CLUSTER, path, response.status)
     return exposeHeaders(trace.stamp(response), headers)

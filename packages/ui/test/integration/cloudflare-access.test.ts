@@ -8,6 +8,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { bundle, compatibility } from '../../../../test/harness/cached-bundle.ts'
 import { root, temporaryDir } from '../../../../test/harness/processes.ts'
 import { connect } from '../../../client/src/index.ts'
+import { UserGrantRole } from '../../../client/src/rpc.ts'
 import { wranglerDev } from '../../../client/test/integration/wrangler.ts'
 import { addUser, OWNER, ROOT_PASSWORD } from './deployment.ts'
 import { button, checkLooks, logIn, openPage, useBrowser } from './pages.ts'
@@ -103,9 +104,18 @@ test('a person signs in without a password, and other pages cannot act as that p
   onTestFinished(() => void server.close().closeAllConnections())
   await once(server, 'listening')
   const other = await page.context().newPage()
-  await other.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}`)
+  const sibling = `http://${new URL(url).hostname}:${(server.address() as AddressInfo).port}`
+  await other.goto(sibling)
   expect([await other.evaluate(attack(url)), await q.get('shop/forged').text()]).toEqual([0, null])
   await other.goto(`${url}/version`)
   expect([await other.evaluate(attack(url)), await q.get('shop/forged').text()]).toEqual([3, ''])
+
+  // Pages of one site share the browser's cache, and CORS lets any of them read a response.
+  await q.call(UserGrantRole, { user: ANN, role: 'root' })
+  const readsEvents = (options: string) =>
+    other.evaluate(`fetch('${url}/events', ${options}).then((r) => r.blob().then(() => r.ok))`)
+  expect(await readsEvents('{}')).toBe(true)
+  await other.goto(sibling)
+  expect(await readsEvents("{ cache: 'force-cache' }")).toBe(false)
   await other.close()
 })
