@@ -156,6 +156,7 @@ const SHARED = [
   'src/cluster/names.ts',
   'src/cluster/regions.ts',
   'src/cluster/replicas.ts',
+  'src/limits/auth.ts',
   'src/limits/rollouts.ts',
   'src/schema/index.ts',
   'src/worker/http/loopback.ts',

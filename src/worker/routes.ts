@@ -154,11 +154,13 @@ async function version(context: Context): Promise<Response> {
     storage: ETCD_STORAGE_VERSION,
   }
   const user = await signedInUser(context)
+  const { QUORATE_ROTATION: marker } = context.env
   return jsonResponse(versions, {
     'quorate-version': QUORATE_VERSION,
     ...(context.authRequired && { 'quorate-auth-required': 'true' }),
+    ...(marker && { 'quorate-rotation': marker }),
     // This tells the dashboard who is signed in.
-    ...(user !== null && { 'quorate-access-user': user, 'cache-control': 'no-store' }),
+    ...(user !== null && { 'quorate-access-user': user }),
   })
 }
 

@@ -10,6 +10,8 @@ export interface GateEnv {
    * with one. All other clients need a token.
    */
   readonly QUORATE_ROOT_PASSWORD?: string
+  /** A marker that `quorate rotate-password` sets, to check that it has the right Worker. */
+  readonly QUORATE_ROTATION?: string
   /** The audience tag of the Cloudflare Access application whose users are signed in. */
   readonly QUORATE_ACCESS_AUD?: string
 }

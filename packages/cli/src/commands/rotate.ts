@@ -1,12 +1,11 @@
 import type { Command } from 'commander'
 import { endpointUrls, resolveCredentials } from '../connect.ts'
-import { clusterNames, rotate } from '../deploy/rotate.ts'
+import { clusterNames, RESUME, rotate } from '../deploy/rotate.ts'
 import { deployedVersion, generatePassword, withWorker } from '../deploy/worker.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { type Globals, globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
-import { warn } from '../output/terminal.ts'
 import { readProfile, saveProfile } from '../profiles.ts'
 import { usageError } from '../ranges.ts'
 
@@ -28,7 +27,6 @@ keeps it.`),
     .option('--name <name>', 'name of the Worker (default: taken from a workers.dev address)')
     .option('--new-password <password>', 'use this instead of a random password')
     .action(async ({ name, newPassword: password = generatePassword() }: Options) => {
-      // Cluster admins can read its hash during the rotation, so it must be too long to crack.
       if (!/^[!-~]{20,72}$/.test(password))
         throw usageError('the new password needs 20 to 72 ASCII characters, without spaces')
       const { authJwtToken: _, user = 'root', ...globals } = globalsOf(command)
@@ -42,7 +40,6 @@ keeps it.`),
       const outcomes = await withWorker(workerName, async (worker) => {
         if ((await deployedVersion(worker)) === null)
           throw new CommandError(`the Worker ${workerName} does not exist`)
-        warn(`Save the new root password: ${password}\n${RESUME}\n`)
         return rotate(worker, admin, names, password)
       })
       const clusters = [...outcomes].map(([cluster, outcome]) => ({ cluster, outcome }))
@@ -59,9 +56,7 @@ keeps it.`),
   example(command, 'quorate rotate-password --profile prod')
 }
 
-const RESUME = 'If this fails, run it again, and pass that password as --new-password.'
-
-/** Returns the Worker's name. A wrong one would replace the secret of another deployment. */
+/** Returns the Worker's name. */
 function workerAt(globals: Globals, name: string | undefined): string {
   const { hostname } = new URL(endpointUrls(globals)[0] ?? '')
   const own = /^([^.]+)\.[^.]+\.workers\.dev$/.exec(hostname)?.[1] ?? name

@@ -1,19 +1,24 @@
 /** Replaces the deployment's root password in the Worker's secret and in every cluster. */
+import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { QuorateError } from '@quorate/client'
 import type { Cluster } from '@quorate/client/internal'
 import { UserChangePassword } from '@quorate/client/rpc'
 import { ROOT_PASSWORD_REFERENCE } from '../../../../src/base/users.ts'
+import { ROOT_LOGIN_AGE_MS } from '../../../../src/limits/auth.ts'
 import { adminRequest } from '../admin-api.ts'
-import { clientTo, endpointUrls } from '../connect.ts'
-import { CommandError } from '../errors.ts'
+import { clientTo, endpointUrls, fetchFor } from '../connect.ts'
+import { CommandError, EXIT } from '../errors.ts'
 import type { Globals } from '../globals.ts'
 import { warn } from '../output/terminal.ts'
+import { runWrangler } from '../project/wrangler.ts'
 import { hasReason } from '../reason.ts'
 import { setPassword, type Worker } from './worker.ts'
 
-/** How long to wait for a new secret to take effect. */
-const PROPAGATION_MS = 180_000
+export const RESUME = 'If this fails, run it again, and pass that password as --new-password.'
+/** A secret that the Worker reports in `/version`. */
+const MARKER = 'QUORATE_ROTATION'
+const MAX_ATTEMPTS = 120
 /** The pause after a rejected password, which keeps root below its limit on failed logins. */
 const RETRY_MS = 1000
 
@@ -28,9 +33,8 @@ export async function clusterNames(admin: Globals): Promise<readonly string[]> {
 }
 
 /**
- * Rotates the password. The order matters: the clusters reject the old password and its tokens
- * before the new secret restarts the members, so a watch that the restart ends cannot be reopened.
- * Afterwards the clusters follow the secret again, so that they store no hash of it.
+ * Rotates the password. No cluster ever stores the new one, so root's password is the secret
+ * wherever this is interrupted.
  */
 export async function rotate(
   worker: Worker,
@@ -38,11 +42,18 @@ export async function rotate(
   names: readonly string[],
   password: string,
 ): Promise<Outcomes> {
-  const before = await changeEach(admin, names, { password })
+  await markWorker(worker, admin)
+  warn(`Save the new root password: ${password}\n${RESUME}\n`)
+  const before = await followSecret(admin, names)
   await setPassword(worker, password)
+  warn('Waiting for the new password to take effect. This takes about a minute.\n')
   const renewed = { ...admin, password }
-  const reference = { hashedPassword: btoa(ROOT_PASSWORD_REFERENCE) }
-  const after = await changeEach(renewed, await namesOnceAccepted(renewed), reference)
+  await retry(() => clusterNames(renewed))
+  // Requests that started earlier can still log in with the old password, so outwait them.
+  await sleep(2 * ROOT_LOGIN_AGE_MS)
+  const after = await followSecret(renewed, await clusterNames(renewed))
+  // This restarts the members, which ends the watches that were opened with an old token.
+  await unmarkWorker(worker)
   // A cluster that missed the first change may still have a hash of the old password.
   for (const [name, outcome] of before)
     if (after.get(name) === 'own password' && outcome !== 'own password')
@@ -50,30 +61,48 @@ export async function rotate(
   return after
 }
 
-async function namesOnceAccepted(admin: Globals): Promise<readonly string[]> {
-  warn('Waiting for the new password to take effect.\n')
-  const end = performance.now() + PROPAGATION_MS
-  for (;;) {
+/** Throws unless the Worker serves the endpoint. The name or the account could be wrong. */
+async function markWorker(worker: Worker, admin: Globals): Promise<void> {
+  const { name, folder } = worker
+  const [url] = endpointUrls(admin)
+  const marker = randomUUID()
+  await runWrangler(folder, ['secret', 'put', MARKER, '--name', name], { input: marker })
+  await retry(async () => {
+    const signal = AbortSignal.timeout(admin.commandTimeout)
+    const response = await fetchFor(admin)(`${url}/version`, { signal }).catch(() => undefined)
+    await response?.text()
+    if (response?.headers.get('quorate-rotation') === marker) return
+    throw new CommandError(
+      `the Worker ${name} does not serve ${url}, or runs release 0.1.0. No password was changed`,
+      EXIT.error,
+      'Check --name and your account (wrangler whoami), or run "quorate deploy" first.',
+    )
+  }).catch((error: unknown) => unmarkWorker(worker).then(() => Promise.reject(error)))
+}
+
+async function unmarkWorker({ name, folder }: Worker): Promise<void> {
+  await runWrangler(folder, ['secret', 'delete', MARKER, '--name', name], { input: '' })
+}
+
+/** Repeats `attempt` while a new secret may not have taken effect. */
+async function retry(attempt: () => Promise<unknown>): Promise<unknown> {
+  for (let left = MAX_ATTEMPTS; ; await sleep(RETRY_MS)) {
     try {
-      return await clusterNames(admin)
+      return await attempt()
     } catch (error) {
-      if (!(error instanceof CommandError) || performance.now() > end) throw error
-      await sleep(RETRY_MS)
+      if (!(error instanceof CommandError) || --left === 0) throw error
     }
   }
 }
 
-/** Changes root's password, which also ends root's tokens, wherever `admin` can log in. */
-async function changeEach(
-  admin: Globals,
-  names: readonly string[],
-  change: { readonly password: string } | { readonly hashedPassword: string },
-): Promise<Map<string, string>> {
+/** Makes root's password follow the secret, and ends root's tokens, wherever `admin` can log in. */
+async function followSecret(admin: Globals, names: readonly string[]) {
+  const hashedPassword = btoa(ROOT_PASSWORD_REFERENCE)
   const outcomes = new Map<string, string>()
   for (const clusterName of names) {
     try {
       const client = await clientTo(endpointUrls(admin), { ...admin, clusterName })
-      await client.call(UserChangePassword, { name: 'root', ...change })
+      await client.call(UserChangePassword, { name: 'root', hashedPassword })
       outcomes.set(clusterName, 'rotated')
     } catch (error) {
       if (!(error instanceof QuorateError || error instanceof CommandError)) throw error

@@ -5,8 +5,10 @@ import type { IncomingHttpHeaders, RequestListener } from 'node:http'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { ROOT_LOGIN_AGE_MS } from '../../../../src/limits.ts'
 import { useCheapHashing } from '../../../../test/harness/hashing.ts'
 import { COMPILE_CACHE } from '../../../../test/harness/processes.ts'
 import { Deployment, REMOTE_ORIGIN } from '../../../../test/worker/deployment.ts'
@@ -19,7 +21,7 @@ const { quorate: run, serve } = await vi.importActual<{
 }>('../run.ts')
 
 // `deploy` sleeps before it retries an address that is not known yet.
-vi.mock('node:timers/promises', () => ({ setTimeout: async () => {} }))
+vi.mock('node:timers/promises', () => ({ setTimeout: vi.fn(async () => {}) }))
 
 useCheapHashing()
 
@@ -41,8 +43,12 @@ async function setUp(initial: Account = { versions: [], live: [] }, vars: object
   writeFileSync(join(dir, 'account.json'), JSON.stringify(initial))
   const account = (): Account => JSON.parse(readFileSync(join(dir, 'account.json'), 'utf8'))
   let deployment: Deployment | undefined
-  /** Stands in front of the deployment. Returns a status to reject a request with, or 0. */
-  const gate = { rejects: (_path: string, _headers: IncomingHttpHeaders): number => 0 }
+  const gate = {
+    /** Stands in front of the deployment. Returns a status to reject a request with, or 0. */
+    rejects: (_path: string, _headers: IncomingHttpHeaders): number => 0,
+    /** Whether the URL leads to a Worker other than the one that wrangler changes. */
+    isOtherWorker: false,
+  }
   let isReachable = initial.live.length > 0
   const url = await serve(async (request, response) => {
     const [body, wasReachable] = [await text(request), isReachable]
@@ -54,7 +60,8 @@ async function setUp(initial: Account = { versions: [], live: [] }, vars: object
     const redirect = status === 302 ? { location: ACCESS_LOGIN } : {}
     if (status) return void response.writeHead(status, redirect).end()
     deployment ??= new Deployment({ ...vars }, REMOTE_ORIGIN)
-    Object.assign(deployment.env, { QUORATE_ROOT_PASSWORD: account().password ?? PASSWORD })
+    const { password = PASSWORD, marker }: Partial<Account> = gate.isOtherWorker ? {} : account()
+    Object.assign(deployment.env, { QUORATE_ROOT_PASSWORD: password, QUORATE_ROTATION: marker })
     const init = { method, headers: headers as Record<string, string>, ...(body && { body }) }
     const upstream = await deployment.fetch(path, init)
     response
@@ -290,19 +297,24 @@ test.each([
   expect(await open()).toEqual([true, true])
   expect((await rotate()).err).toContain('pass --name')
 
-  // The new secret restarts the members. By then, no old token may be able to reopen a watch.
-  let openAtRestart: Promise<boolean[]> | undefined
-  let lagging = 2
+  // Deleting the marker restarts the members, so it must follow the last change to a cluster.
+  const markers = new Set<string>()
+  let [lagging, waitedMs] = [2, 0]
+  vi.mocked(sleep).mockClear()
   gate.rejects = (path) => {
-    if (account().password === undefined || path !== '/clusters') return 0
-    openAtRestart ??= open()
-    return lagging-- > 0 ? 401 : 0
+    if (path.endsWith('/changepw')) {
+      markers.add(typeof account().marker)
+      waitedMs = Math.max(...vi.mocked(sleep).mock.calls.map(([ms = 0]) => ms))
+    }
+    return account().password !== undefined && path === '/clusters' && lagging-- > 0 ? 401 : 0
   }
   const { out, err, code } = await rotate('--name', 'quorate')
   expect([code, out], err).toEqual([0, 'default: rotated\nshop: rotated\ntenant: own password\n'])
   const { password = '' } = account()
   expect(err).toContain(`: ${password}\n`)
-  expect([await openAtRestart, await open()].flat()).toEqual([false, false, false, false])
+  expect([...markers, account().marker]).toEqual(['string', undefined])
+  expect(waitedMs).toBeGreaterThan(ROOT_LOGIN_AGE_MS)
+  expect(await open()).toEqual([false, false])
   for (const cluster of clusters) {
     expect(await logIn(cluster, PASSWORD)).toBeUndefined()
     expect(await opens(cluster, await logIn(cluster, password))).toBe(true)
@@ -324,6 +336,27 @@ test('rotate-password reports a cluster that it missed, and can be repeated', as
   const { out, code } = await rotate('--name', 'quorate', '--new-password', password)
   expect([code, out]).toEqual([0, 'default: rotated\nshop: rotated\ntenant: own password\n'])
   expect([await logIn('default', PASSWORD), await opens('shop', token)]).toEqual([undefined, false])
+})
+
+test('a rotation that failed to set the secret can simply be run again', async () => {
+  const { dir, account, logIn, rotate } = await setUpRotation()
+  const reject = (rejectedSecret?: string) =>
+    writeFileSync(join(dir, 'account.json'), JSON.stringify({ ...account(), rejectedSecret }))
+  reject(SECRET.name)
+  expect((await rotate('--name', 'quorate')).code).toBe(1)
+  reject()
+  const { out } = await rotate('--name', 'quorate')
+  expect(out).toBe('default: rotated\nshop: rotated\ntenant: own password\n')
+  expect(await logIn('default', account().password ?? '')).toBeDefined()
+})
+
+test('rotate-password changes no password unless the Worker serves the URL', async () => {
+  const { account, gate, logIn, rotate } = await setUpRotation()
+  gate.isOtherWorker = true
+  const { err, code } = await rotate('--name', 'quorate')
+  expect([code, err]).toEqual([1, expect.stringContaining('does not serve')])
+  expect([account().password, account().marker]).toEqual([undefined, undefined])
+  expect(await logIn('default', PASSWORD)).toBeDefined()
 })
 
 test("rotate-password does not replace another Worker's secret", async () => {

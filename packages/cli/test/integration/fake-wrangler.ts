@@ -16,9 +16,13 @@ export interface Account {
   /** The indexes of the versions that share the traffic. */
   live: number[]
   workersDev?: boolean
-  password?: string
+  password?: string | undefined
   /** The API error code that every call fails with. */
   failure?: number
+  /** The value of QUORATE_ROTATION. */
+  marker?: string | undefined
+  /** A secret that cannot be set. */
+  rejectedSecret?: string | undefined
 }
 
 const { ACCOUNT = '', URL, WRANGLER_OUTPUT_FILE_PATH: reports = '' } = process.env
@@ -50,8 +54,11 @@ if (command === 'deploy') {
   account.workersDev = true
   report({ type: 'deploy', targets: [URL] })
 } else if (command === 'secret put') {
-  account.password = readFileSync(0, 'utf8')
+  if (args[2] === account.rejectedSecret) process.exit(1)
+  account[args[2] === 'QUORATE_ROTATION' ? 'marker' : 'password'] = readFileSync(0, 'utf8')
   latest.push({ name: args[2] ?? '', type: 'secret_text' })
+} else if (command === 'secret delete') {
+  account[args[2] === 'QUORATE_ROTATION' ? 'marker' : 'password'] = undefined
 } else if (command === 'deployments status') {
   const percentage = 100 / account.live.length
   const versions = account.live.map((id) => ({ version_id: String(id), percentage }))
