@@ -208,8 +208,9 @@ test.each([
 })
 
 test.each([
-  ['index.ts', /Install @quorate.client.*-- wrangler dev/s, /Vite/],
-  ['node_modules/@quorate/client/package.json', /-- wrangler dev/, /Install/],
+  ['index.ts', /Install quorate and @quorate.client.*-- wrangler dev/s, /Vite/],
+  ['node_modules/@quorate/client/package.json', /Install quorate \(/, /Install.*client/],
+  ['node_modules/quorate/package.json', /Install @quorate.client/, /Install quorate/],
   ['vite.config.ts', /quorate\/vite/, /wrangler dev/],
   ['next.config.mjs', /getCloudflareContext.*-- next dev/s, /cloudflare:workers/],
 ])('the advice suits a project that has %s', async (file, right, wrong) => {

@@ -9,7 +9,7 @@ export function nextSteps(dir: string, isEmbedded: boolean): string {
   // `paths` also lists global folders, from which a bundler does not import.
   const folders = paths('quorate')?.filter((path) => path.endsWith('node_modules')) ?? []
   const has = (name: string) => folders.some((path) => existsSync(join(path, name)))
-  const missing = [...(isEmbedded ? ['quorate'] : []), '@quorate/client'].filter((n) => !has(n))
+  const missing = ['quorate', '@quorate/client'].filter((name) => !has(name))
   const install = `Install ${missing.join(' and ')} (see docs/getting-started/quickstart.md).\n\n`
   return (missing.length > 0 ? install : '') + (isEmbedded ? EMBEDDED : service(dir))
 }
