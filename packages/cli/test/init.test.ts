@@ -221,6 +221,19 @@ test.each([
   expect(advice).not.toMatch(wrong)
 })
 
+test.each([
+  ['2.70.4', "getRequestEvent } from '$app/server'"],
+  ['3.2.0', "env } from 'cloudflare:workers'"],
+])('the advice for SvelteKit %s imports { %s', async (version, source) => {
+  const manifest = JSON.stringify({ version })
+  createProject({
+    'wrangler.toml': MINIMAL_TOML,
+    'node_modules/@sveltejs/kit/package.json': manifest,
+  })
+  await init('--service', '--yes')
+  expect(String(vi.mocked(process.stdout.write).mock.lastCall?.[0])).toContain(source)
+})
+
 test('inserts the export below the imports, or at the top if there are none', () => {
   const line = "export { X } from 'x'"
   expect(withExport('export default {}\n', 'X', 'x')).toBe(`${line}\n\nexport default {}\n`)

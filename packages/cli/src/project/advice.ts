@@ -1,5 +1,5 @@
 /** What `quorate init` tells the user to do next. */
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
 
@@ -8,10 +8,12 @@ export function nextSteps(dir: string, isEmbedded: boolean): string {
   const { paths } = createRequire(resolve(dir, 'package.json')).resolve
   // `paths` also lists global folders, from which a bundler does not import.
   const folders = paths('quorate')?.filter((path) => path.endsWith('node_modules')) ?? []
-  const has = (name: string) => folders.some((path) => existsSync(join(path, name)))
-  const missing = ['quorate', '@quorate/client'].filter((name) => !has(name))
+  const find = (name: string) => folders.map((path) => join(path, name)).find(existsSync)
+  const missing = ['quorate', '@quorate/client'].filter((name) => !find(name))
+  const kit = find('@sveltejs/kit/package.json')
+  const isKit2 = kit !== undefined && /"version":\s*"2\./.test(readFileSync(kit, 'utf8'))
   const install = `Install ${missing.join(' and ')} (see docs/getting-started/quickstart.md).\n\n`
-  return (missing.length > 0 ? install : '') + (isEmbedded ? EMBEDDED : service(dir))
+  return (missing.length > 0 ? install : '') + (isEmbedded ? EMBEDDED : service(dir, isKit2))
 }
 
 const EMBEDDED = `Connect from your Worker:
@@ -33,12 +35,14 @@ With your dev server running, open /quorate/ui on its port, or run:
   quorate --endpoints http://localhost:<port>/quorate ls
 `
 
-function service(dir: string): string {
+function service(dir: string, isKit2: boolean): string {
   const uses = (tool: string) =>
     ['js', 'mjs', 'ts', 'mts'].some((type) => existsSync(join(dir, `${tool}.config.${type}`)))
   const [source, env] = uses('next')
     ? ["{ getCloudflareContext } from '@opennextjs/cloudflare'", 'getCloudflareContext().env']
-    : ["{ env } from 'cloudflare:workers'", 'env']
+    : isKit2
+      ? ["{ getRequestEvent } from '$app/server'", 'getRequestEvent().platform.env']
+      : ["{ env } from 'cloudflare:workers'", 'env']
   const run =
     uses('vite') || uses('astro')
       ? "To run it locally, add quorate() from 'quorate/vite' to your Vite plugins."
@@ -48,6 +52,8 @@ function service(dir: string): string {
   import ${source}
   import { connect } from '@quorate/client'
   const q = connect(() => ${env}.QUORATE)
+
+In TypeScript, update the type of env with: npx wrangler types
 
 ${run}
 
