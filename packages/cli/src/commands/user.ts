@@ -20,6 +20,7 @@ import { example, prose } from '../help.ts'
 import { readAll } from '../input.ts'
 import { callAndReply, reply } from '../output/message.ts'
 import { show, write } from '../output/show.ts'
+import { warn } from '../output/terminal.ts'
 import { promptSecret } from '../prompt.ts'
 import { parseKeyRange, usageError } from '../ranges.ts'
 import { roleResponse } from './role.ts'
@@ -76,6 +77,8 @@ Access and has no password. For other new users, it prompts for one.`),
       if (!(await client.call(UserList, {})).users.includes(name)) {
         const password = email === null ? await newPassword(name, options.interactive) : ''
         await client.call(UserAdd, { name, password, options: { no_password: password === '' } })
+        if (email !== null)
+          warn(`${name} has no password, and can sign in only with Cloudflare Access.\n`)
       }
       await client.call(UserGrantRole, { user: name, role })
       const { roles } = await client.call(UserGet, { name })

@@ -357,6 +357,7 @@ const ROWS: Readonly<Record<string, () => Promise<void>>> = {
       'User eve has the roles: read:team/\n',
     )
     expect([await asEve('get team/a'), await asEve('put team/a 2')]).toEqual([0, 1])
+    expect((await attempt('user allow Eve@Example.com team/')).err).toContain('has no password')
     for (let i = 0; i < 2; i++)
       expect(await json('user allow Eve@Example.com team/')).toEqual({
         user: 'eve@example.com',
