@@ -3,12 +3,16 @@
 export interface App {
   /** The heading of its section in the guide. */
   readonly title: string
+  /** The heading of a section that it follows first. */
+  readonly base?: string
   readonly packages: Readonly<Record<string, string>>
   readonly wrangler: object
   /** These include the route `/probe`, which lib/probe.server.js serves. */
   readonly files: Readonly<Record<string, string>>
   /** The `build` script in package.json, if a tool runs it. */
   readonly build?: string
+  /** A path that responds with 200 although its code throws, if the banner is `Broken`. */
+  readonly hiddenFailure?: string
   readonly controls?: readonly Control[]
 }
 
@@ -53,6 +57,27 @@ export async function probe(request) {
 }
 `
 
+const SVELTE = { ...VITE, svelte: '5.63.0', '@sveltejs/vite-plugin-svelte': '7.4.0' }
+const SVELTEKIT = {
+  wrangler: {
+    main: '.svelte-kit/cloudflare/_worker.js',
+    assets: { binding: 'ASSETS', directory: '.svelte-kit/cloudflare' },
+  },
+  files: {
+    'src/app.html':
+      '<html><head>%sveltekit.head%</head><body><div>%sveltekit.body%</div></body></html>',
+    'src/routes/probe/+server.js': `import { probe } from '../../../lib/probe.server.js'
+export const GET = ({ request }) => probe(request)`,
+    'src/routes/static/+page.js': 'export const prerender = true',
+    'src/routes/static/+page.svelte': '<p>Prerendered</p>',
+    'src/routes/fragile/+page.server.js': `export function load({ locals }) {
+  if (locals.settings.banner === 'Broken') throw new Error('broken')
+}`,
+    'src/routes/fragile/+page.svelte': '<p>Fragile</p>',
+  },
+  hiddenFailure: '/fragile/__data.json',
+}
+
 export const APPS: Readonly<Record<string, App>> = {
   'react-router': {
     title: 'React Router',
@@ -84,21 +109,9 @@ export const GET = ({ request }) => probe(request)`,
     },
   },
   sveltekit: {
+    ...SVELTEKIT,
     title: 'SvelteKit',
-    packages: {
-      ...{ ...VITE, '@sveltejs/kit': '3.7.0', '@sveltejs/adapter-cloudflare': '8.0.4' },
-      ...{ svelte: '5.63.0', '@sveltejs/vite-plugin-svelte': '7.4.0' },
-    },
-    wrangler: {
-      main: '.svelte-kit/cloudflare/_worker.js',
-      assets: { binding: 'ASSETS', directory: '.svelte-kit/cloudflare' },
-    },
-    files: {
-      'src/app.html':
-        '<html><head>%sveltekit.head%</head><body><div>%sveltekit.body%</div></body></html>',
-      'src/routes/probe/+server.js': `import { probe } from '../../../lib/probe.server.js'
-export const GET = ({ request }) => probe(request)`,
-    },
+    packages: { ...SVELTE, '@sveltejs/kit': '3.7.0', '@sveltejs/adapter-cloudflare': '8.0.4' },
     controls: [
       {
         title: 'vite preview',
@@ -115,6 +128,12 @@ export const load = () => ({ text })`,
         error: /Received protocol 'cloudflare:'/,
       },
     ],
+  },
+  'sveltekit-2': {
+    ...SVELTEKIT,
+    title: 'SvelteKit 2',
+    base: 'SvelteKit',
+    packages: { ...SVELTE, '@sveltejs/kit': '2.70.4', '@sveltejs/adapter-cloudflare': '7.2.9' },
   },
   next: {
     title: 'Next.js',

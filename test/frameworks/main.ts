@@ -47,7 +47,8 @@ function reset(project: Project, app: App, files: Readonly<Record<string, string
 }
 
 async function install(project: Project, app: App, tarballs: readonly string[]): Promise<void> {
-  const guide = { ...SET_UP.files, ...guideSection(app.title).files }
+  const base = guideSection(app.base ?? app.title)
+  const guide = { ...SET_UP.files, ...base.files, ...guideSection(app.title).files }
   reset(project, app, { ...guide, 'lib/probe.server.js': PROBE })
   for (const name of ['package-lock.json', 'node_modules/quorate', 'node_modules/@quorate'])
     rmSync(join(project.dir, name), { recursive: true, force: true })
@@ -110,6 +111,17 @@ async function checkRefresh(project: Project, server: Server): Promise<void> {
   assert.ok(performance.now() - start < LIFETIME_MS, 'the copy expired, so this proves nothing')
 }
 
+/** Checks that a rollout counts the errors that `path` sends with status 200. */
+async function checkRollout(project: Project, server: Server, path: string): Promise<void> {
+  const cli = await cliFor(project, server)
+  await cli('quorate cache-lifetime 5s')
+  const rollout = cli('quorate config rollout shop/ banner=Broken --stages 50 --bake 10s', 1)
+  const ended = rollout.catch(() => {}).then(() => true)
+  for (let i = 0; !(await Promise.race([ended, sleep(50)])); i++)
+    await server.get(path, { 'cf-connecting-ip': `192.0.2.${i % 256}` })
+  assert.match(await rollout, /Aborted: at 50%, trial (\d+) of \1 failed .* control 0 of/)
+}
+
 /** A plain Worker in another folder, with the same binding. */
 function secondApp(project: Project, home: string): Project {
   const second = new Project(temporaryDir('second').path, home)
@@ -125,7 +137,7 @@ export default { fetch: async (_, env) => new Response(await connect(env.QUORATE
 }
 
 function stepsOf(project: Project, app: App, home: string, tarballs: readonly string[]) {
-  const [dev = '', build = '', built = ''] = guideSection(app.title).commands
+  const [dev = '', build = '', built = ''] = guideSection(app.base ?? app.title).commands
   const controls = (app.controls ?? []).map(
     (control) =>
       [
@@ -178,6 +190,14 @@ function stepsOf(project: Project, app: App, home: string, tarballs: readonly st
       await server.stop()
       await eventually(isStopped)
     },
+    ...(app.hiddenFailure && {
+      async 'aborts a rollout whose errors have status 200'() {
+        const server = await project.serve(built)
+        await checkRollout(project, server, app.hiddenFailure ?? '')
+        await server.stop()
+        await eventually(isStopped)
+      },
+    }),
     ...Object.fromEntries(controls),
   }
 }

@@ -97,7 +97,7 @@ export class Project {
     this.#stops.push(stop)
     const waitFor = (pattern: RegExp) =>
       eventually(() => {
-        assert.equal(child.exitCode, null, `${line} exited`)
+        assert.equal(child.exitCode, null, `${line} exited:\n${output.slice(-2000)}`)
         return pattern.exec(output)
       })
     return { exited, stop, waitFor, output: () => output }
@@ -122,9 +122,9 @@ export class Project {
     const inspector = command.includes('wrangler dev') ? ' --inspector-port 0' : ''
     const server = this.start(`${command} --port ${port}${inspector}`)
     await server.waitFor(new RegExp(`http://localhost:${port}`))
-    const get = async (path: string) => {
+    const get = async (path: string, headers: Record<string, string> = {}) => {
       const signal = AbortSignal.timeout(WAIT_MS)
-      const response = await fetch(`http://localhost:${port}${path}`, { signal })
+      const response = await fetch(`http://localhost:${port}${path}`, { signal, headers })
       const text = await response.text()
       assert.equal(response.status, 200, `${path}: ${response.status} ${text.slice(0, 300)}`)
       return text
