@@ -18,7 +18,7 @@ export const HOME_FRONTMATTER = {
     {
       title: 'An outage',
       details:
-        'A cluster survives the loss of a region. If all of it fails, readers keep their last value. A new isolate then needs a fallback.',
+        'A cluster survives the loss of a region. If all of it fails, readers keep their last value. A Worker that starts then needs a fallback.',
       link: '/docs/guides/configuration#handle-outages',
     },
     {
@@ -30,7 +30,7 @@ export const HOME_FRONTMATTER = {
     {
       title: 'A bad change',
       details:
-        'A rollout reaches a few users first, and undoes itself if their requests fail. It cannot catch late or silent failures.',
+        'Wrap your handler in config.run, and a rollout reaches a few users first and undoes itself if their requests fail. It cannot catch late or silent failures.',
       link: '/docs/guides/rollouts',
     },
     {

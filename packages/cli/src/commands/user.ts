@@ -13,6 +13,7 @@ import {
 } from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { emailUser } from '../../../../src/base/users.ts'
+import { checkPrefix } from '../config/stored.ts'
 import { connect } from '../connect.ts'
 import { isCreated } from '../deploy/app-user.ts'
 import { CommandError } from '../errors.ts'
@@ -63,6 +64,8 @@ Access and has no password. For other new users, it prompts for one.`),
     .option('--no-interactive', 'read the password from stdin instead of prompting')
     .action(async (person: string, prefix: string, options: AllowOptions) => {
       if (person === '' || prefix === '') throw usageError('the user and prefix must not be empty')
+      // Otherwise, "shop" would also grant "shop-admin/".
+      checkPrefix(prefix)
       const email = emailUser(person)
       const name = email ?? person
       const permType = options.readOnly ? 'READ' : 'READWRITE'

@@ -365,6 +365,7 @@ const ROWS: Readonly<Record<string, () => Promise<void>>> = {
       })
     expect((await attempt('get team/a --user eve@example.com:')).err).toContain('failed')
     await run('role grant-permission read:team/ read secret')
+    expect((await attempt('user allow eve team')).err).toContain('must end with "/"')
     expect((await attempt('user allow ann team/ --read-only')).err).toContain('other permissions')
   },
   async 'user revoke-role, user grant-role, user get'() {
