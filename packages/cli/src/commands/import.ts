@@ -62,7 +62,10 @@ registrations, are never overwritten or deleted.`),
     .option('--raw', 'store strings without their quotes, as needed for an export from 0.1.0')
     .option('--delete', 'delete keys under the prefix that are not in the file')
     .option('--allow-empty', 'allow --delete if the file has no keys')
-    .option('--allow-partial-prefix', 'allow --delete if the prefix does not end with /')
+    .option(
+      '--allow-partial-prefix',
+      'allow --delete, or keys beside a schema, if the prefix does not end with /',
+    )
     .option(
       '--batches',
       'use several transactions, which is not atomic; if interrupted, run it again',
@@ -76,6 +79,7 @@ registrations, are never overwritten or deleted.`),
       for (const key of hidden) warn(`Skipped ${printable(key)}, which is hidden.\n`)
       const client = await connect(command)
       const find = await schemaFinder(client, prefix)
+      if (!options.allowPartialPrefix) await checkSlash(read, prefix, find)
       const items = await convert(read, prefix, find, isTyped(file, options.format), options)
       const isListed = options.dryRun && globalsOf(command).writeOut === 'simple'
       const plan = await planImport(client, Buffer.from(prefix), items, {
@@ -111,6 +115,15 @@ function isTooLarge(error: unknown): boolean {
 }
 
 type FindSchema = Awaited<ReturnType<typeof schemaFinder>>
+
+/** Throws if a missing `/` would put fields beside a configuration, where no reader sees them. */
+async function checkSlash(items: readonly Item[], prefix: string, find: FindSchema): Promise<void> {
+  const stray = items.find(({ key }) => !Buffer.from(key).toString().startsWith('/'))
+  if (stray && /[^/]$/.test(prefix) && (await find(Buffer.from(`${prefix}/field`))))
+    throw new ImportError(
+      `${prefix}/ has a schema, but this import would write ${printable(prefix + Buffer.from(stray.key))}. Add the "/" to the prefix, or use --allow-partial-prefix.`,
+    )
+}
 
 /** Returns the items as they will be stored. Warns if that may not be what the user expects. */
 async function convert(

@@ -354,6 +354,17 @@ test('an import checks patterns, and put points to config set', async () => {
   expect(await stored()).toEqual({})
 })
 
+test('an import rejects a prefix that lacks only the slash of a configuration', async () => {
+  const { run, file } = await setUp()
+  const path = file({ sale: true })
+  expect(await run('import', path, 'shop')).toMatchObject(failure('would write shopsale'))
+  expect(await q.get('shopsale')).toBeNull()
+  expect((await run('import', file({ '/sale': true }, 'slash.json'), 'shop')).code).toBe(0)
+  expect(await stored()).toEqual({ sale: 'true' })
+  expect((await run('import', path, 'shop', '--allow-partial-prefix')).code).toBe(0)
+  expect(await q.get('shopsale').text()).toBe('true')
+})
+
 test('without a schema, an import stores JSON or warns', async () => {
   const { run, file } = await setUp({}, null)
   expect((await run('import', file({ a: 'x', b: '30' }), 'shop/')).err).toMatch(/--raw:\n {2}b\n/)
