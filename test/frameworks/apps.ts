@@ -11,8 +11,8 @@ export interface App {
   readonly files: Readonly<Record<string, string>>
   /** The `build` script in package.json, if a tool runs it. */
   readonly build?: string
-  /** A path that responds with 200 although its code throws, if the banner is `Broken`. */
-  readonly hiddenFailure?: string
+  /** Paths whose code throws if the banner is `Broken`. Some would still respond with 200. */
+  readonly fragile: readonly string[]
   readonly controls?: readonly Control[]
 }
 
@@ -75,7 +75,7 @@ export const GET = ({ request }) => probe(request)`,
 }`,
     'src/routes/fragile/+page.svelte': '<p>Fragile</p>',
   },
-  hiddenFailure: '/fragile/__data.json',
+  fragile: ['/fragile', '/fragile/__data.json'],
 }
 
 export const APPS: Readonly<Record<string, App>> = {
@@ -90,12 +90,18 @@ export const APPS: Readonly<Record<string, App>> = {
       'worker.js': `import { createRequestHandler } from 'react-router'
 const handle = createRequestHandler(() => import('virtual:react-router/server-build'), import.meta.env.MODE)
 export default { fetch: (request) => handle(request) }`,
-      'app/root.jsx': `import { Outlet } from 'react-router'
-export default () => <html><body><Outlet /></body></html>`,
-      'app/routes.js': `export default [{ index: true, file: 'routes/home.jsx' }, { path: 'probe', file: 'routes/probe.js' }]`,
+      'app/routes.js': `export default [{ index: true, file: 'routes/home.jsx' },
+  { path: 'probe', file: 'routes/probe.js' }, { path: 'fragile', file: 'routes/fragile.jsx' }]`,
+      'app/routes/fragile.jsx': `import { settingsContext } from '../settings.server.js'
+export function loader({ context }) {
+  if (context.get(settingsContext).banner === 'Broken') throw new Error('broken')
+  return null
+}
+export default () => <p>Fragile</p>`,
       'app/routes/probe.js': `import { probe } from '../../lib/probe.server.js'
 export const loader = ({ request }) => probe(request)`,
     },
+    fragile: ['/fragile', '/fragile.data'],
   },
   astro: {
     title: 'Astro',
@@ -106,7 +112,18 @@ export const loader = ({ request }) => probe(request)`,
       'src/pages/probe.js': `import { probe } from '../../lib/probe.server.js'
 export const prerender = false
 export const GET = ({ request }) => probe(request)`,
+      'src/pages/fragile.astro': `---
+import Late from '../Late.astro'
+export const prerender = false
+---
+<p>Sent first</p><Late />`,
+      'src/Late.astro': `---
+await new Promise((resolve) => setTimeout(resolve, 10))
+if (Astro.locals.settings.banner === 'Broken') throw new Error('broken')
+---
+<p>Fragile</p>`,
     },
+    fragile: ['/fragile'],
   },
   sveltekit: {
     ...SVELTEKIT,
@@ -150,12 +167,21 @@ export default defineCloudflareConfig()`,
         'export default function Layout({ children }) { return <html><body>{children}</body></html> }',
       'app/probe/route.js': `import { probe } from '../../lib/probe.server.js'
 export const GET = (request) => probe(request)`,
+      'app/fragile/page.jsx': `import { withSettings } from '../../lib/quorate.server.js'
+export default function Fragile() {
+  return withSettings(({ banner }) => {
+    if (banner === 'Broken') throw new Error('broken')
+    return <p>Fragile</p>
+  })
+}`,
     },
+    fragile: ['/fragile'],
     controls: [
       {
         title: 'the built Worker of Next.js 16.5',
         files: {
           'next.config.js': 'export default {}',
+          'app/fragile/page.jsx': 'export default () => null',
           'app/page.jsx': `export const dynamic = 'force-dynamic'
 export default function Home() { return <h1>Home</h1> }`,
         },

@@ -111,14 +111,14 @@ async function checkRefresh(project: Project, server: Server): Promise<void> {
   assert.ok(performance.now() - start < LIFETIME_MS, 'the copy expired, so this proves nothing')
 }
 
-/** Checks that a rollout counts the errors that `path` sends with status 200. */
-async function checkRollout(project: Project, server: Server, path: string): Promise<void> {
+/** Checks that a rollout counts every error of `paths` as a failure, whatever its status. */
+async function checkRollout(project: Project, server: Server, paths: readonly string[]) {
   const cli = await cliFor(project, server)
   await cli('quorate cache-lifetime 5s')
   const rollout = cli('quorate config rollout shop/ banner=Broken --stages 50 --bake 10s', 1)
   const ended = rollout.catch(() => {}).then(() => true)
   for (let i = 0; !(await Promise.race([ended, sleep(50)])); i++)
-    await server.get(path, { 'cf-connecting-ip': `192.0.2.${i % 256}` })
+    for (const path of paths) await server.send(path, { 'cf-connecting-ip': `192.0.2.${i % 256}` })
   assert.match(await rollout, /Aborted: at 50%, trial (\d+) of \1 failed .* control 0 of/)
 }
 
@@ -190,14 +190,12 @@ function stepsOf(project: Project, app: App, home: string, tarballs: readonly st
       await server.stop()
       await eventually(isStopped)
     },
-    ...(app.hiddenFailure && {
-      async 'aborts a rollout whose errors have status 200'() {
-        const server = await project.serve(built)
-        await checkRollout(project, server, app.hiddenFailure ?? '')
-        await server.stop()
-        await eventually(isStopped)
-      },
-    }),
+    async 'aborts a rollout that breaks a page'() {
+      const server = await project.serve(built)
+      await checkRollout(project, server, app.fragile)
+      await server.stop()
+      await eventually(isStopped)
+    },
     ...Object.fromEntries(controls),
   }
 }
