@@ -10,7 +10,7 @@ import { call, RESPONSE_MS } from './api.ts'
 /** The contents of `contents.json`, by cluster name. */
 export type Recording = Record<
   string,
-  { members: string[]; contents: Contents; origins?: readonly Json[] }
+  { members: string[]; contents: Contents; origins?: readonly Json[]; caching?: Json }
 >
 
 export interface Contents {
@@ -130,6 +130,14 @@ export async function readOrigins(url: string): Promise<Json[]> {
   const [request, headers] = [{ key: b64('typed/on') }, await logIn(url, 'root')]
   const { revisions } = await call<{ revisions: Json[] }>(url, '/v3/history', request, headers)
   return revisions.map(({ time, message }) => ({ time, message }))
+}
+
+/** Returns the cache lifetime, and the value of `typed/on` as the replica in `oc` serves it. */
+export async function readCaching(url: string): Promise<Json> {
+  const { lifetime_ms, wait_ms } = await call(url, '/v3/settle/lifetime/get')
+  const request = { key: b64('typed/on'), serializable: true }
+  const { kvs } = await call<{ kvs: Json[] }>(`${url}/members/replica-oc`, '/v3/kv/range', request)
+  return { lifetime_ms, wait_ms, atReplica: kvs.map(formatKv) }
 }
 
 function formatKv({ key, value, create_revision, mod_revision, version, lease }: Json): string {

@@ -8,9 +8,16 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { homedir, tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
 import { gzipSync } from 'node:zlib'
+import { replicaPeerURL } from '../../src/cluster/replicas.ts'
 import { root, waitForUrl } from '../harness/processes.ts'
 import { addMember, call, eventually, memberNames } from './api.ts'
-import { type Recording, readContents, readOrigins, writeContents } from './contents.ts'
+import {
+  type Recording,
+  readCaching,
+  readContents,
+  readOrigins,
+  writeContents,
+} from './contents.ts'
 import { extractCommit, filesOf, type Release, startCommit } from './releases.ts'
 
 const dir = mkdtempSync(join(tmpdir(), 'quorate-record-'))
@@ -46,6 +53,9 @@ async function runRelease(): Promise<{ format: number; recording: Recording }> {
     await call(tenant, '/v3/auth/enable')
     recording.tenant = { members, contents: await eventually(() => readContents(tenant)) }
     recording.default.origins = await readOrigins(url)
+    await call(url, '/v3/cluster/member/add', { peerURLs: [replicaPeerURL('oc')], isLearner: true })
+    await call(url, '/v3/settle/lifetime/set', { lifetime_ms: 7000 })
+    recording.default.caching = await eventually(() => readCaching(url))
     const status = await fetch(`${url}/clusters/default/upgrade`)
     const { format } = (await status.json()) as { format?: number }
     if (format === undefined) throw new Error(`the upgrade status failed: HTTP ${status.status}`)

@@ -6,7 +6,13 @@ import { post } from '../../chaos/api.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { start, temporaryDir, waitForUrl } from '../../harness/processes.ts'
 import { call, eventually, RESPONSE_MS } from '../../release/api.ts'
-import { logIn, type Recording, readContents, readOrigins } from '../../release/contents.ts'
+import {
+  logIn,
+  type Recording,
+  readCaching,
+  readContents,
+  readOrigins,
+} from '../../release/contents.ts'
 import { filesOf, recordedReleases } from '../../release/releases.ts'
 
 test.for(recordedReleases())(
@@ -19,13 +25,14 @@ test.for(recordedReleases())(
     expect(Object.keys(recording)).toEqual(expect.arrayContaining(['default', 'tenant']))
     const base = await waitForUrl(start(['--port', '0', '--data-dir', dir], { direct: true }))
 
-    for (const [name, { members, contents, origins }] of Object.entries(recording)) {
+    for (const [name, { members, contents, origins, caching }] of Object.entries(recording)) {
       const url = `${base}/clusters/${name}`
       for (const member of members) {
         const served = await eventually(() => readContents(`${url}/members/${member}`))
         expect(served, `${name}/${member}`).toEqual(contents)
         if (origins) expect(await readOrigins(`${url}/members/${member}`)).toEqual(origins)
       }
+      if (caching) expect(await readCaching(url)).toEqual(caching)
 
       const snapshot = await fetch(`${url}/snapshot`, { headers: await logIn(url, 'root') })
       expect(snapshot.status).toBe(200)
