@@ -8,6 +8,11 @@ export const CANDIDATE_KEY = '.rollout/candidate'
 /** The message of a rollout's first revision. The user's own message follows it after ": ". */
 export const START_MESSAGE = 'Start rollout'
 
+/** Returns the message of the revision that aborts a rollout. */
+export function abortMessage(reason?: string): string {
+  return reason === undefined ? 'Abort rollout' : `Abort rollout: ${reason}`
+}
+
 /** How many requests of each group the whole fleet reports per second, at most and on average. */
 export const SAMPLES_PER_SECOND = 50
 

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { type Client, SettleError } from '@quorate/client'
-import { MAX_TXN_OPS } from '@quorate/client/internal'
+import { abortMessage, MAX_TXN_OPS } from '@quorate/client/internal'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { MAX_ROLLOUT_STAGES } from '../../../../src/limits/rollouts.ts'
 import { formatProblems } from '../config/schemas.ts'
@@ -114,8 +114,7 @@ export async function abortRollout(
 ): Promise<void> {
   checkPrefix(prefix)
   const client = await connect(command)
-  const text = `Abort rollout${message === undefined ? '' : `: ${message}`}`
-  const { succeeded, revision } = await deleteCandidate(client, prefix, text)
+  const { succeeded, revision } = await deleteCandidate(client, prefix, abortMessage(message))
   warn(
     succeeded
       ? 'Aborted.\n'

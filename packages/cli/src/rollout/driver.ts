@@ -4,6 +4,7 @@
  */
 import { type Client, type Lease, op, QuorateError } from '@quorate/client'
 import {
+  abortMessage,
   CANDIDATE_KEY,
   type Candidate,
   isFieldName,
@@ -153,7 +154,7 @@ class Driver {
       if (error instanceof UnknownPromotion) throw error
       this.#end(error)
       const abortReason = String(this.#ended.signal.reason)
-      const text = `Abort rollout: ${abortReason}`
+      const text = abortMessage(abortReason)
       const { revision } = await deleteCandidate(this.#client, prefix, text, this.#lease.id).catch(
         (cause: Error) => {
           const advice = `The stored configuration is unchanged. The candidate expires within ${LEASE_TTL} s once the cluster is available.`

@@ -1,6 +1,6 @@
 /** Shows a running rollout, and aborts it. Only the CLI drives one. */
 import { op } from '@quorate/client'
-import { START_MESSAGE } from '@quorate/client/internal'
+import { abortMessage, START_MESSAGE } from '@quorate/client/internal'
 import { GetOutcomes, type StageOutcomes } from '@quorate/client/rpc'
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { MAX_ROLLOUT_STAGES } from '../../../../src/limits/rollouts.ts'
@@ -145,7 +145,7 @@ function Abort({ session, rollout: { entry }, onClose }: Props & { readonly onCl
     const { succeeded, revision } = await session.client
       .if(entry.keyBytes, 'create', '==', entry.createRevision)
       .then(op.delete(entry.keyBytes))
-      .commit({ message: `Abort rollout${reason.trim() && `: ${reason.trim()}`}` })
+      .commit({ message: abortMessage(reason.trim() || undefined) })
     // Settle either way, because a candidate that has just expired may still be cached.
     trackChange(
       session,
