@@ -21,15 +21,13 @@ export async function accessUser(
   { QUORATE_ACCESS_AUD: audience }: GateEnv,
 ): Promise<string | null> {
   if (!audience || access?.aud !== audience) return null
-  let timer: ReturnType<typeof setTimeout> | undefined
-  const timeout = new Promise<undefined>((resolve) => {
-    timer = setTimeout(() => resolve(undefined), IDENTITY_TIMEOUT_MS)
-  })
+  const timeout = Promise.withResolvers<undefined>()
+  const timer = setTimeout(() => timeout.resolve(undefined), IDENTITY_TIMEOUT_MS)
   try {
-    return emailUser((await Promise.race([access.getIdentity(), timeout]))?.email)
+    return emailUser((await Promise.race([access.getIdentity(), timeout.promise]))?.email)
   } catch {
     return null
   } finally {
-    if (timer !== undefined) clearTimeout(timer)
+    clearTimeout(timer)
   }
 }

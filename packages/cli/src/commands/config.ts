@@ -256,8 +256,9 @@ async function rollout(
   command: Command,
 ) {
   const { file, reset = [], reviewed } = options
-  if (file === undefined ? reviewed !== undefined : assignments.length + reset.length > 0)
-    throw usageError('--reviewed requires --file, which cannot be combined with fields')
+  if (file === undefined && reviewed !== undefined) throw usageError('--reviewed requires --file')
+  if (file !== undefined && assignments.length + reset.length > 0)
+    throw usageError('--file cannot be combined with assignments or --reset')
   const { config, patch } = await (file === undefined
     ? readPatch(prefix, assignments, options, command)
     : compare(prefix, file, options, command))

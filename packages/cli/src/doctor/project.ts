@@ -104,13 +104,14 @@ function missingFindings({ name, data }: Environment, all: readonly Environment[
 
 async function environmentFindings({ name, data }: Environment, deployment?: Deployment) {
   const findings = secretFindings(data, `npx wrangler secret put${name && ` --env ${name}`}`)
-  for (const binding of bindingsIn(data)) {
+  const bindings = bindingsIn(data)
+  for (const binding of bindings) {
     const errors = bindingFindings(binding)
     findings.push(...errors)
     if (errors.length === 0 && deployment)
       findings.push(...(await userFindings(binding, deployment)))
   }
-  if ((hasMembers(data) || bindingsIn(data).length > 0) && lacksRpc(data))
+  if ((hasMembers(data) || bindings.length > 0) && lacksRpc(data))
     findings.push(
       failure(
         `compatibility_date is ${data.compatibility_date}, so bindings have no RPC`,
