@@ -159,7 +159,7 @@ async function version(context: Context): Promise<Response> {
     'quorate-version': QUORATE_VERSION,
     ...(context.authRequired && { 'quorate-auth-required': 'true' }),
     ...(marker && { 'quorate-rotation': marker }),
-    // This tells the dashboard who is signed in.
+    // The dashboard reads its user from this header.
     ...(user !== null && { 'quorate-access-user': user }),
   })
 }

@@ -131,7 +131,7 @@ export function connect(
   return new Client(new Caller(transports, options, timeout, scope), new KeySpace(toBytes(prefix)))
 }
 
-/** Reports whether `target` is a binding or a function. Throws unless it is that or options. */
+/** Reports whether `target` is a binding or a function. Throws if it is not options either. */
 function usesBinding(target: unknown): target is Binding | (() => Binding) {
   if (isPlain(target)) return isBinding(target)
   if (typeof target !== 'function') BINDING(target, 'connect: the first argument')

@@ -49,7 +49,7 @@ export class RolloutCalls {
         Code.InvalidArgument,
         `quorate: a rollout can have up to ${MAX_ROLLOUT_STAGES} stages, and its key up to ${MAX_CANDIDATE_KEY_BYTES} bytes`,
       )
-    // A digest as a number takes the least memory.
+    // A digest has a fixed size, however long the key is. A bigint stores it in the least memory.
     const digest = sha256
       .create()
       .update(key)

@@ -193,7 +193,7 @@ function parseRestrictions(props: BindingProps, env: BindingEnv): BindingRestric
     throw bindingRejected(
       "this deployment requires authentication. Set user in the binding's props",
     )
-  // Otherwise whoever owns that address could sign in with the binding's permissions.
+  // The owner of that address could sign in with Access and get the binding's permissions.
   if (env.QUORATE_ACCESS_AUD && emailUser(user) !== null)
     throw bindingRejected('email addresses are reserved for Cloudflare Access. Use another user')
   return {

@@ -58,9 +58,9 @@ export async function readCallOptions(
 }
 
 /**
- * Returns the user that is signed in with Cloudflare Access, or null. A browser sends Access's
- * cookie on behalf of any page, so a cross-origin request has no such user. Neither has an open
- * deployment, whose members would admit a name that is not a user.
+ * Returns the user that is signed in with Cloudflare Access, or null. It is null for a cross-origin
+ * request, because a browser sends Access's cookie on behalf of any page. It is also null if the
+ * deployment does not require authentication, because members would then accept any name.
  */
 export async function signedInUser(http: RequestContext<IdentityEnv>): Promise<string | null> {
   return http.authRequired && !isCrossOrigin(http) ? accessUser(http.access, http.env) : null

@@ -13,7 +13,7 @@ const IDENTITY_TIMEOUT_MS = 3000
 
 /**
  * Returns the user that signed in to the configured Access application, or null. An identity
- * without an email address, such as a service token, is no user. Never rejects, so that passwords
+ * without an email address, such as a service token, gives null. Never rejects, so that passwords
  * keep working while Access fails.
  */
 export async function accessUser(

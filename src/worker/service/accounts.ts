@@ -34,7 +34,7 @@ export async function admitCaller(scope: RequestScope, options: CallOptions): Pr
   const client = scope.ports.client(scope.target, { ...scope, owner })
   const response = await requestAdmission('anyone', client, { ...options, minRevision: 0 })
   const isFromAccess = options.verified?.by === 'access'
-  // Only the lookup of an unknown cluster is rate limited, so that error would reveal the others.
+  // Only lookups of unknown clusters are rate limited, so that error would show which names exist.
   const isUnknown =
     isFromAccess &&
     (response.code === Code.PermissionDenied || reasonOf(response) === 'tooManyAttempts')

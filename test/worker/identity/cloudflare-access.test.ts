@@ -107,7 +107,7 @@ test('a person without a user cannot tell which clusters and members exist', asy
   const login = { name: 'root', password: PASSWORD }
   const { token } = await d.ok(`/clusters/${closed}/v3/auth/authenticate`, login)
   await d.ok(`/clusters/${closed}/v3/auth/disable`, {}, withToken(String(token)))
-  d.access = signedIn('stranger@example.com')
+  d.access = signedIn('unknown@example.com')
   for (const cluster of ['default', name, closed, 'missing'])
     for (const member of ['', '/members/m1', '/members/missing']) {
       const base = `/clusters/${cluster}${member}`
@@ -120,7 +120,7 @@ test('the limit on looking up clusters does not reveal which ones exist', async 
   const { d } = await setUp()
   const name = uniqueName()
   await d.ok(`/clusters/${name}`, {}, OWNER)
-  d.access = signedIn('stranger@example.com')
+  d.access = signedIn('unknown@example.com')
   const from = { 'cf-connecting-ip': '198.51.100.77' }
   const put = (cluster: string) => reasonOf(d.post(`/clusters/${cluster}/v3/kv/put`, PUT, from))
   const reasons = new Set()
@@ -133,7 +133,7 @@ test('a person without a user cannot wake the cluster', async () => {
   await d.ok('/clusters/default', {}, OWNER)
   d.cluster.run(600_000)
   expect(d.cluster.asleep).toBe(true)
-  d.access = signedIn('stranger@example.com')
+  d.access = signedIn('unknown@example.com')
   for (const headers of [{}, { 'grpc-metadata-hasleader': 'true', 'quorate-min-revision': '9' }])
     for (const path of ['kv/put', 'kv/range', 'lease/grant', 'watch']) {
       expect(await reasonOf(d.post(`/v3/${path}`, PUT, headers))).toBe('userEmpty')

@@ -49,7 +49,7 @@ keeps it.`),
       })
       if (clusters.some(({ outcome }) => outcome !== 'rotated' && outcome !== 'own password'))
         throw new CommandError('the old password may still open some clusters', EXIT.error, RESUME)
-      // Until now, a second run would have needed the old password.
+      // Update the profile last, because a retry of a failed rotation needs the old password.
       if (globals.profile !== undefined && globals.savedLogin?.password === old)
         saveProfile(globals.profile, { ...readProfile(globals.profile), password })
     })

@@ -76,8 +76,9 @@ export function rejectInvalid(problems: readonly string[]): void {
 }
 
 /**
- * Returns JSON in the spelling that a file holds without a tag, such as `1` for `1.0`. Returns the
- * value unchanged if it is malformed, or has an integer that JavaScript would round.
+ * Returns the value as `JSON.stringify` would write it, such as `1` for `1.0`, so that an export
+ * can write it as plain JSON. Returns the value unchanged if it is malformed, or has an integer
+ * that JavaScript would round.
  */
 export function normalizeJson(value: Uint8Array): Uint8Array {
   let isExact = isUtf8(value)

@@ -71,7 +71,7 @@ export function storedProblems(config: StoredConfig): string[] {
 
 /**
  * Returns the valid fields for which readers serve another value than the stored one, because they
- * skip an invalid write as a whole. It asks a reader, so that the two cannot disagree.
+ * skip an invalid write as a whole. It uses `client.config`, so it follows the readers' rules.
  */
 export async function skippedFields(client: Client, config: StoredConfig): Promise<string[]> {
   const { prefix, schema, fields } = config

@@ -22,7 +22,7 @@ const MAX_ATTEMPTS = 120
 /** The pause after a rejected password, which keeps root below its limit on failed logins. */
 const RETRY_MS = 1000
 
-/** What became of root's password in a cluster: `rotated`, `own password`, or an error. */
+/** The result for each cluster, by name: `rotated`, `own password`, or an error. */
 export type Outcomes = ReadonlyMap<string, string>
 
 /** Returns the names of the clusters. `admin` has root's credentials. */
@@ -33,8 +33,8 @@ export async function clusterNames(admin: Globals): Promise<readonly string[]> {
 }
 
 /**
- * Rotates the password. No cluster ever stores the new one, so root's password is the secret
- * wherever this is interrupted.
+ * Rotates the password. No cluster stores the new one, so if this is interrupted at any step, root
+ * can log in with the current value of the Worker's secret.
  */
 export async function rotate(
   worker: Worker,
@@ -49,7 +49,7 @@ export async function rotate(
   warn('Waiting for the new password to take effect. This takes about a minute.\n')
   const renewed = { ...admin, password }
   await retry(() => clusterNames(renewed))
-  // Requests that started earlier can still log in with the old password, so outwait them.
+  // Requests that started earlier can still log in with the old password. Wait until they cannot.
   await sleep(2 * ROOT_LOGIN_AGE_MS)
   const after = await followSecret(renewed, await clusterNames(renewed))
   // This restarts the members, which ends the watches that were opened with an old token.

@@ -1,4 +1,4 @@
-/** What `quorate init` tells the user to do next. */
+/** The next steps that `quorate init` prints. */
 import { existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'

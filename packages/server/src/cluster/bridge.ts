@@ -131,7 +131,7 @@ export interface Owner {
   readonly url?: string | undefined
 }
 
-/** Either a function that tells other apps this cluster's URL, or the cluster that has the name. */
+/** If the name was free, a function that publishes this cluster's URL. Otherwise, its owner. */
 type Claim = { readonly announce: (url?: string) => void } | { readonly owner: Owner }
 
 /**

@@ -88,7 +88,7 @@ export function RolloutCard({ session, rollout, prefix, config }: CardProps) {
         <p role="status">
           <b>
             {stage === 0
-              ? 'Nobody has the change yet.'
+              ? 'No user has the change yet.'
               : `${stages[stage]}% of users get the change.`}
           </b>{' '}
           It is undone automatically if it makes more requests fail.

@@ -40,7 +40,7 @@ test('shows a rollout live, and lets only a writer abort it', async () => {
   await using lease = await q.lease(600)
   const { revision } = await q.put(key, candidate(), { lease, message: 'Start rollout: Sell more' })
   await card(page).getByText('by root: Sell more').waitFor()
-  await card(page).getByText('Nobody has the change yet.').waitFor()
+  await card(page).getByText('No user has the change yet.').waitFor()
   expect(await card(page).locator('del, ins').allTextContents()).toEqual(['20', '30'])
 
   await q.put(key, candidate({ rate: 500 }), { lease })

@@ -24,7 +24,7 @@ const GRANTS = {
 export const PEOPLE = {
   accessEditor: { access: signedIn('Editor@example.com') },
   accessAdmin: { access: signedIn('admin@example.com') },
-  accessStranger: { access: signedIn('stranger@example.com') },
+  accessUnknownUser: { access: signedIn('unknown@example.com') },
   accessNamedRoot: { access: signedIn('root') },
   accessOtherApp: { access: signedIn('admin@example.com', 'other') },
   accessOtherSite: { access: signedIn('admin@example.com'), origin: 'https://evil.example' },
