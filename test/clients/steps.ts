@@ -236,10 +236,10 @@ export function run(step: Step, side: Side): Promise<StepResult> {
 export function normalizeOutput({ output }: StepResult, step: Step, side: Side): string {
   const found = step.save?.[1].exec(output)?.[1]
   if (step.save && found !== undefined) side.saved.set(step.save[0], found)
-  let text = output
+  // The directory comes first, because a placeholder can match part of its random name.
+  let text = output.replaceAll(side.saved.get('dir') ?? '', 'DIR')
   for (const [pattern, name] of PLACEHOLDERS) text = text.replace(pattern, name)
-  if (step.sorted) text = text.split('\n').sort().join('\n')
-  return text.replaceAll(side.saved.get('dir') ?? '', 'DIR')
+  return step.sorted ? text.split('\n').sort().join('\n') : text
 }
 
 /** Returns the lines on stderr, without etcdctl's log lines. */
