@@ -1,6 +1,7 @@
 /**
- * `npm run test:etcd [-- --seed N]`: compares Quorate with a real etcd 3.7.3. It replays recorded
- * requests, and then sends random requests to both servers. Auth is compared separately.
+ * `npm run test:etcd [-- --seed N] [--only a,b]`: compares Quorate with a real etcd 3.7.3. It
+ * replays recorded requests, sends random requests to both servers, and runs etcd's clients against
+ * both.
  *
  * Set `ETCD` to the etcd binary or its directory. Otherwise, the script builds etcd with Go on
  * first use, which takes about a minute.
@@ -15,7 +16,13 @@ import { createCertificates } from '../test/clients/certificate-steps.ts'
 import { build, cacheDir, etcdProgram, VERSION } from '../test/etcd/build.ts'
 import { Servers } from '../test/etcd/servers.ts'
 
-const { seed } = parseArgs({ options: { seed: { type: 'string', default: '1' } } }).values
+/** How much of a failed comparison's output the summary repeats, in characters. */
+const EXCERPT_LENGTH = 700
+
+const { values } = parseArgs({
+  options: { seed: { type: 'string', default: '1' }, only: { type: 'string' } },
+})
+const SEED = ['--seed', values.seed]
 const binary = etcdProgram('etcd')
 const version = execFileSync(binary, ['--version'], { encoding: 'utf8' })
 if (!version.includes(VERSION.slice(1)))
@@ -24,74 +31,60 @@ const work = mkdtempSync(join(tmpdir(), 'quorate-test-etcd-'))
 // Every comparison starts a new Quorate server. They all share one bundle.
 process.env.QUORATE_TEST_BUNDLES = work
 const servers = new Servers(binary)
+
+/** Each comparison starts its servers, and returns the script to run against them. */
+const COMPARISONS: Readonly<Record<string, (dir: string) => Promise<Script>>> = {
+  async recorded(dir) {
+    const [ETCD, QUORATE] = await startBoth(dir)
+    return { args: ['test/worker/http/etcd.diff.ts'], env: { ETCD, QUORATE } }
+  },
+  random: withBoth('test/etcd/random.ts', SEED),
+  oddities: withBoth('test/etcd/oddities.ts', SEED),
+  locks: withBoth('test/etcd/locks.ts', SEED),
+  watches: withBoth('test/etcd/watches.ts', SEED),
+  auth: withBoth('test/etcd/auth.ts', SEED),
+  alarms: withBoth('test/etcd/alarms.ts'),
+  headers: withBoth('test/etcd/headers.ts'),
+  metrics: withBoth('test/etcd/metrics.ts'),
+  async etcdctl(dir) {
+    return { args: ['test/clients/etcdctl.ts', etcdProgram('etcdctl'), ...(await startBoth(dir))] }
+  },
+  async certificates(dir) {
+    const urls = await startBoth(dir, createCertificates(dir))
+    return { args: ['test/clients/etcdctl.ts', etcdProgram('etcdctl'), ...urls, dir] }
+  },
+  async quorate(dir) {
+    const another = await servers.etcd(join(dir, 'another'))
+    const urls = [another, ...(await startBoth(dir))]
+    return { args: ['test/clients/cli.ts', etcdProgram('etcdctl'), ...urls] }
+  },
+  clientv3: (dir) => withBoth('test/clients/programs.ts', [goClient()])(dir),
+  etcd3: (dir) =>
+    withBoth('test/clients/programs.ts', ['node', 'test/clients/node/main.cjs', nodeClient()])(dir),
+  'python-etcd3': (dir) =>
+    withBoth('test/clients/programs.ts', [pythonClient(), 'test/clients/python/main.py'])(dir),
+  async snapshots() {
+    return { args: ['test/etcd/snapshots.ts', binary, etcdProgram('etcdutl'), ...SEED] }
+  },
+}
+
 let passed = 0
 let failed = 0
+const failures: string[] = []
 try {
-  await compare('recorded', (etcd, quorate) => [
-    'test/worker/http/etcd.diff.ts',
-    [],
-    { ETCD: etcd, QUORATE: quorate },
-  ])
-  await compare('random', (etcd, quorate) => [
-    'test/etcd/random.ts',
-    [etcd, quorate, '--seed', seed],
-    {},
-  ])
-  await compare('oddities', (etcd, quorate) => [
-    'test/etcd/oddities.ts',
-    [etcd, quorate, '--seed', seed],
-    {},
-  ])
-  await compare('locks', (etcd, quorate) => [
-    'test/etcd/locks.ts',
-    [etcd, quorate, '--seed', seed],
-    {},
-  ])
-  await compare('watches', (etcd, quorate) => [
-    'test/etcd/watches.ts',
-    [etcd, quorate, '--seed', seed],
-    {},
-  ])
-  await compare('auth', (etcd, quorate) => [
-    'test/etcd/auth.ts',
-    [etcd, quorate, '--seed', seed],
-    {},
-  ])
-  await compare('alarms', (etcd, quorate) => ['test/etcd/alarms.ts', [etcd, quorate], {}])
-  await compare('headers', (etcd, quorate) => ['test/etcd/headers.ts', [etcd, quorate], {}])
-  await compare('metrics', (etcd, quorate) => ['test/etcd/metrics.ts', [etcd, quorate], {}])
-  await compare('etcdctl', (etcd, quorate) => [
-    'test/clients/etcdctl.ts',
-    [etcdProgram('etcdctl'), etcd, quorate],
-    {},
-  ])
-  await compareCertificates()
-  await compare('quorate', async (etcd, quorate) => [
-    'test/clients/cli.ts',
-    [etcdProgram('etcdctl'), etcd, await servers.etcd(join(work, 'another')), quorate],
-    {},
-  ])
-  await compare('clientv3', (etcd, quorate) => [
-    'test/clients/programs.ts',
-    [etcd, quorate, goClient()],
-    {},
-  ])
-  await compare('etcd3', (etcd, quorate) => [
-    'test/clients/programs.ts',
-    [etcd, quorate, 'node', 'test/clients/node/main.cjs', nodeClient()],
-    {},
-  ])
-  await compare('python-etcd3', (etcd, quorate) => [
-    'test/clients/programs.ts',
-    [etcd, quorate, pythonClient(), 'test/clients/python/main.py'],
-    {},
-  ])
-  console.log('== snapshots')
-  await run('test/etcd/snapshots.ts', [binary, etcdProgram('etcdutl'), '--seed', seed], {})
+  for (const name of values.only?.split(',') ?? Object.keys(COMPARISONS)) {
+    const start = COMPARISONS[name]
+    if (start === undefined)
+      throw new Error(`unknown comparison "${name}". Valid: ${Object.keys(COMPARISONS).join(', ')}`)
+    console.log(`== ${name}`)
+    await run(name, await start(mkdtempSync(join(work, `${name}-`))))
+    servers.end()
+  }
 } finally {
   servers.end()
   rmSync(work, { recursive: true, force: true })
 }
+for (const failure of failures) console.log(failure)
 console.log(`${passed} passed, ${failed} failed`)
 process.exitCode = failed === 0 && passed > 0 ? 0 : 1
 
@@ -134,50 +127,41 @@ function pythonClient(): string {
   return python
 }
 
-type Comparison = [file: string, args: string[], env: Record<string, string>]
-
-/** Runs a comparison script against a new single-member etcd and a new single-member Quorate. */
-async function compare(
-  name: string,
-  script: (etcd: string, quorate: string) => Comparison | Promise<Comparison>,
-): Promise<void> {
-  console.log(`== ${name}`)
-  const [file, args, env] = await script(
-    await servers.etcd(join(work, `etcd-${name}`)),
-    await servers.quorate(join(work, `quorate-${name}`), 1),
-  )
-  await run(file, args, env)
-  servers.end()
+interface Script {
+  /** The file to run with Node, and its arguments. */
+  readonly args: readonly string[]
+  readonly env?: Readonly<Record<string, string>>
 }
 
-/** Compares new servers that use TLS and client certificate authentication. */
-async function compareCertificates(): Promise<void> {
-  console.log('== certificates')
-  const dir = mkdtempSync(join(work, 'certificates-'))
-  const flags = createCertificates(dir)
-  const etcd = await servers.etcd(join(work, 'etcd-certificates'), undefined, flags)
-  const quorate = await servers.quorate(join(work, 'quorate-certificates'), 1, {}, flags)
-  await run('test/clients/etcdctl.ts', [etcdProgram('etcdctl'), etcd, quorate, dir], {})
-  servers.end()
+/** Starts a single-member etcd and a single-member Quorate, and returns their URLs. */
+async function startBoth(dir: string, flags: readonly string[] = []): Promise<[string, string]> {
+  return [
+    await servers.etcd(join(dir, 'etcd'), undefined, flags),
+    await servers.quorate(join(dir, 'quorate'), 1, {}, flags),
+  ]
+}
+
+/** A comparison whose script takes the URLs of both servers, followed by `args`. */
+function withBoth(file: string, args: readonly string[] = []): (dir: string) => Promise<Script> {
+  return async (dir) => ({ args: [file, ...(await startBoth(dir)), ...args] })
 }
 
 /** Runs a script, and adds the counts in its last line ("N passed, N failed") to the totals. */
-async function run(
-  file: string,
-  args: readonly string[],
-  env: Readonly<Record<string, string>>,
-): Promise<void> {
-  const child = spawn('node', [file, ...args], {
-    stdio: ['ignore', 'pipe', 'inherit'],
+async function run(name: string, { args, env }: Script): Promise<void> {
+  const child = spawn('node', args, {
+    stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...process.env, ...env },
   })
   let output = ''
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    output += text
-    process.stdout.write(text)
-  })
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding('utf8').on('data', (text: string) => {
+      output += text
+      process.stdout.write(text)
+    })
   await new Promise((resolve) => child.once('close', resolve))
-  const [, good, bad] = /(\d+) passed, (\d+) failed\s*$/.exec(output) ?? []
-  passed += Number(good ?? 0)
-  failed += Number(bad ?? 1)
+  const [, good = 0, bad = 1] = /^(\d+) passed, (\d+) failed$/m.exec(output) ?? []
+  passed += Number(good)
+  failed += Number(bad)
+  if (Number(bad) > 0)
+    failures.push(`MISMATCH in ${name}: ${output.replace(/\s+/g, ' ').slice(0, EXCERPT_LENGTH)}`)
 }

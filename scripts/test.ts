@@ -75,7 +75,12 @@ const strictChaos = counted(
 )
 const upgrades = [upgrade('upgrade')]
 if (recordedReleases().length > 1) upgrades.push(upgrade('upgrade:first', '--from', '0.1.0'))
-const etcd = counted('etcd', /^== |^building /, npm('test:etcd', '--', '--seed', seed))
+const etcd = counted(
+  'etcd',
+  /^== |^building /,
+  npm('test:etcd', '--', '--seed', seed),
+  /^MISMATCH .*/gm,
+)
 
 const SUITES: Readonly<Record<string, readonly Stage[]>> = {
   // Fastest first, so that a simple mistake shows within seconds. The last parts run together, so
@@ -151,12 +156,20 @@ function lowPriority(part: Part): Part {
   return { ...part, command: ['nice', '-n', '19', ...part.command] }
 }
 
-/** A program that ends with the line "N passed, N failed". */
-function counted(name: string, progress: RegExp, command: Part['command']): Part {
+/**
+ * A program that ends with the line "N passed, N failed". If it fails, the summary repeats the lines
+ * that match `failure`.
+ */
+function counted(
+  name: string,
+  progress: RegExp,
+  command: Part['command'],
+  failure = /^(MISSED |seed \d+: |never happened: |VIOLATION ).*/gm,
+): Part {
   const count = (output: string): Count | undefined => {
     const last = [...output.matchAll(/^(\d+) passed, (\d+) failed$/gm)].at(-1)
     if (last === undefined) return undefined
-    const failures = output.match(/^(MISSED |seed \d+: |never happened: |VIOLATION ).*/gm) ?? []
+    const failures = output.match(failure) ?? []
     const failed = Number(last[2])
     return { passed: Number(last[1]), failed, failures: failed > 0 ? failures : [] }
   }

@@ -70,13 +70,12 @@ const FORMATS: readonly (Step | string)[] = [
   'downgrade validate 3.6 -w json',
 ]
 
-/**
- * Commands that are not compared. Each entry has a pattern that matches the command and its input,
- * and the reason for skipping it.
- */
-const SKIPS: readonly (readonly [command: RegExp, reason: string])[] = [
-  [/^version/, 'the programs have different versions'],
-  [/^watch -i.*progress/s, 'a watch over HTTP cannot send progress requests'],
+/** Commands that are not compared. Each pattern matches a command and its input. */
+const SKIPS: readonly RegExp[] = [
+  // The programs have different versions.
+  /^version/,
+  // A watch over HTTP cannot send progress requests.
+  /^watch -i.*progress/s,
 ]
 
 const sides = [
@@ -92,11 +91,7 @@ let failed = 0
 for (const entry of [...STEPS, ...FORMATS]) {
   const step = typeof entry === 'string' ? { run: entry } : entry
   const command = [step.run].flat().join(' ')
-  const reason = SKIPS.find(([pattern]) => pattern.test(`${command} ${step.input}`))?.[1]
-  if (reason !== undefined) {
-    console.log(`skipped: ${command} (${reason})`)
-    continue
-  }
+  if (SKIPS.some((pattern) => pattern.test(`${command} ${step.input}`))) continue
   const [expected, ...found] = await Promise.all(
     sides.map(async (side) => {
       const outcome = await run(step, side)
@@ -110,11 +105,13 @@ for (const entry of [...STEPS, ...FORMATS]) {
     }),
   )
   const mismatches = found.filter(({ text }) => text !== expected?.text)
-  console.log(`${mismatches.length === 0 ? 'same' : 'DIFFERENT'}: ${command}`)
   if (mismatches.length === 0) passed++
-  else failed++
-  for (const result of mismatches.length > 0 ? [expected, ...mismatches] : [])
-    console.log(`-- ${result?.name}:\n${result?.text}\n${result?.errors.join('\n')}`)
+  else {
+    failed++
+    console.log(`-- ${command}`)
+    for (const result of [expected, ...mismatches])
+      console.log(`   ${result?.name}:\n${result?.text}\n${result?.errors.join('\n')}`)
+  }
 }
 rmSync(tempDir, { recursive: true, force: true })
 console.log(`${passed} passed, ${failed} failed`)
