@@ -1,5 +1,6 @@
 /** When a cached read waits, how stale it may be and which calls it makes, on virtual time. */
 import { describe, expect, test, vi } from 'vitest'
+import { createRandom } from '../../../test/etcd/compare.ts'
 import { b64, bytes, unb64 } from '../../../test/harness/encoding.ts'
 import { RangeResponse } from '../src/generated/messages.ts'
 import { type CachedOptions, type ConnectOptions, connect, op } from '../src/index.ts'
@@ -108,6 +109,25 @@ describe('refreshing', () => {
     expect((await flags.getAll()).map(({ key }) => key)).toEqual(['flags/dark'])
     await advanceTo(3_600_000)
     expect(calls).toEqual(['local at 0'])
+  })
+
+  // These are the figures under "Caching" in docs/reference/client.md.
+  test.each([
+    [100, 0],
+    [1000, 4],
+    [3000, 27],
+    [10_000, 63],
+    [30_000, 85],
+  ])('at one read per %i ms on average, about %i in 100 wait', async (gap, percent) => {
+    const READS = 4000
+    const { int } = createRandom(1)
+    vi.mocked(Math.random).mockImplementation(() => int(2 ** 32) / 2 ** 32)
+    Object.assign(cluster('on'), { lifetime: 5000, latency: 20 })
+    const { readAt } = reader()
+    let waited = 0
+    for (let i = 0; i < READS; i++)
+      if ((await readAt(now() - gap * Math.log(1 - Math.random()))) !== 'on') waited++
+    expect(Math.abs((100 * waited) / READS - percent)).toBeLessThan(2)
   })
 
   test.each([
