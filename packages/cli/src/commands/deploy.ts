@@ -61,6 +61,8 @@ interface Plan {
   readonly name: string
   /** The app's Wrangler environment. Empty for the top level. */
   readonly environment: string
+  /** The `account_id` of that environment. A service binding works only within one account. */
+  readonly account: string | undefined
   readonly cluster: string
   readonly regions: readonly string[] | undefined
   readonly replicas: readonly string[] | undefined
@@ -124,7 +126,7 @@ and all users. To also create a missing cluster or user, pass --endpoints and --
         warnAboutRegions(configuredRegions(initialVariables(plan)))
         return write(formatSteps(plan))
       }
-      const result = await withWorker(plan.name, async (worker) => {
+      const result = await withWorker(plan, async (worker) => {
         const deployed = await deployedVersion(worker)
         return deployed === null ? create(worker, plan) : update(worker, deployed, plan)
       })
@@ -148,7 +150,8 @@ function splitList(text: string): string[] {
 
 function buildPlan(command: Command, options: DeployOptions): Plan {
   const { regions, replicas, jurisdiction, appUser } = options
-  const { name, environment } = deploymentOf(options)
+  const target = deploymentOf(options)
+  const { name } = target
   const globals = globalsOf(command)
   // Otherwise one deployment's password could become the root password of another.
   if (globals.savedLogin !== undefined)
@@ -177,7 +180,7 @@ function buildPlan(command: Command, options: DeployOptions): Plan {
   const url = isOwn ? endpoint.replace(/\/$/, '') : undefined
   const wantsUser = appUser !== undefined
   const placement = { regions, replicas, jurisdiction }
-  return { globals, name, environment, cluster, ...placement, password, url, binding, wantsUser }
+  return { globals, ...target, cluster, ...placement, password, url, binding, wantsUser }
 }
 
 function checkJurisdiction(jurisdiction: string, regions: readonly string[] | undefined): void {
@@ -383,6 +386,7 @@ function setupError(error: unknown, plan: Plan, url = '<url>', password?: string
   const retryCommand = [
     `quorate --endpoints ${url} --cluster-name ${plan.cluster}`,
     `--password=${plan.password === undefined ? password : '<password>'} deploy --name ${plan.name}`,
+    ...(plan.environment ? [`--env ${shellWord(plan.environment)}`] : []),
     ...(plan.regions ? [`--regions ${plan.regions}`] : []),
     ...(plan.replicas ? [`--replicas ${plan.replicas.join() || 'none'}`] : []),
     ...(plan.jurisdiction ? [`--jurisdiction ${plan.jurisdiction}`] : []),

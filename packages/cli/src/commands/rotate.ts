@@ -37,7 +37,7 @@ keeps it.`),
       const names = await clusterNames(admin).catch((error: unknown) =>
         clusterNames({ ...admin, password }).catch(() => Promise.reject(error)),
       )
-      const outcomes = await withWorker(workerName, async (worker) => {
+      const outcomes = await withWorker({ name: workerName }, async (worker) => {
         if ((await deployedVersion(worker)) === null)
           throw new CommandError(`the Worker ${workerName} does not exist`)
         return rotate(worker, admin, names, password)

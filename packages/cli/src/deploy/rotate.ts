@@ -63,10 +63,10 @@ export async function rotate(
 
 /** Throws unless the Worker serves the endpoint. The name or the account could be wrong. */
 async function markWorker(worker: Worker, admin: Globals): Promise<void> {
-  const { name, folder } = worker
+  const { name } = worker
   const [url] = endpointUrls(admin)
   const marker = randomUUID()
-  await runWrangler(folder, ['secret', 'put', MARKER, '--name', name], { input: marker })
+  await runWrangler(worker, ['secret', 'put', MARKER, '--name', name], { input: marker })
   await retry(async () => {
     const signal = AbortSignal.timeout(admin.commandTimeout)
     const response = await fetchFor(admin)(`${url}/version`, { signal }).catch(() => undefined)
@@ -80,8 +80,8 @@ async function markWorker(worker: Worker, admin: Globals): Promise<void> {
   }).catch((error: unknown) => unmarkWorker(worker).then(() => Promise.reject(error)))
 }
 
-async function unmarkWorker({ name, folder }: Worker): Promise<void> {
-  await runWrangler(folder, ['secret', 'delete', MARKER, '--name', name], { input: '' })
+async function unmarkWorker(worker: Worker): Promise<void> {
+  await runWrangler(worker, ['secret', 'delete', MARKER, '--name', worker.name], { input: '' })
 }
 
 /** Repeats `attempt` while a new secret may not have taken effect. */

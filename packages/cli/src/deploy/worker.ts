@@ -13,13 +13,11 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { CommandError } from '../errors.ts'
 import { findConfig } from '../project/config.ts'
-import { runWrangler, WranglerError } from '../project/wrangler.ts'
+import { type Location, runWrangler, WranglerError } from '../project/wrangler.ts'
 import { withTemporaryDir } from '../temporary.ts'
 
-export interface Worker {
+export interface Worker extends Location {
   readonly name: string
-  /** The folder that contains the code and wrangler.toml. */
-  readonly folder: string
 }
 
 /** A binding as the Cloudflare API returns it. Variables and secrets are bindings too. */
@@ -46,13 +44,16 @@ const NOT_FOUND: readonly unknown[] = [10007, 10090]
 const UNCHANGED = 'The deployed Worker was not changed.'
 
 /** Calls `use` with a folder that contains the Worker's code. wrangler writes its cache there. */
-export function withWorker<T>(name: string, use: (worker: Worker) => Promise<T>): Promise<T> {
+export function withWorker<T>(
+  { name, account }: Omit<Worker, 'folder'>,
+  use: (worker: Worker) => Promise<T>,
+): Promise<T> {
   const built = fileURLToPath(new URL('worker', import.meta.url))
   if (!existsSync(built))
-    return use({ name, folder: fileURLToPath(new URL('../../../..', import.meta.url)) })
+    return use({ name, account, folder: fileURLToPath(new URL('../../../..', import.meta.url)) })
   return withTemporaryDir((folder) => {
     cpSync(built, folder, { recursive: true })
-    return use({ name, folder })
+    return use({ name, account, folder })
   })
 }
 
@@ -61,12 +62,12 @@ export function withWorker<T>(name: string, use: (worker: Worker) => Promise<T>)
  * version cannot be determined.
  */
 export async function deployedVersion(worker: Worker): Promise<Version | null> {
-  const { name, folder } = worker
+  const { name } = worker
   const status = ['deployments', 'status', '--name', name]
   try {
     // Do not capture the output of this first call, so that wrangler can prompt the user to log in
     // and choose an account.
-    await runWrangler(folder, status)
+    await runWrangler(worker, status)
   } catch (error) {
     if (!(error instanceof WranglerError)) throw error
     if (NOT_FOUND.includes(error.apiCode)) return null
@@ -106,8 +107,8 @@ async function versionOf(worker: Worker, id: string): Promise<Version> {
   return resources
 }
 
-async function query<T>({ folder }: Worker, args: readonly string[]): Promise<T> {
-  const { stdout } = await runWrangler(folder, [...args, '--json'], { capture: true })
+async function query<T>(worker: Worker, args: readonly string[]): Promise<T> {
+  const { stdout } = await runWrangler(worker, [...args, '--json'], { capture: true })
   try {
     // A notice, such as the one about a proxy, may precede the JSON.
     return JSON.parse(stdout.slice(stdout.search(/^\{/m)))
@@ -131,10 +132,10 @@ export function createArguments(name: string, variables: Variables): string[] {
 
 /** Deploys a new Worker. Returns its URL, or undefined if it has none. */
 export async function createWorker(
-  { name, folder }: Worker,
+  worker: Worker,
   variables: Variables,
 ): Promise<string | undefined> {
-  const { reports } = await runWrangler(folder, createArguments(name, variables))
+  const { reports } = await runWrangler(worker, createArguments(worker.name, variables))
   const targets = reports.find(({ type }) => type === 'deploy')?.targets ?? []
   return targets.find((target) => /^https?:/.test(target))?.replace(/\/$/, '')
 }
@@ -143,8 +144,8 @@ export function generatePassword(): string {
   return randomBytes(24).toString('base64url')
 }
 
-export async function setPassword({ name, folder }: Worker, password: string): Promise<void> {
-  await runWrangler(folder, ['secret', 'put', SECRET, '--name', name], { input: password })
+export async function setPassword(worker: Worker, password: string): Promise<void> {
+  await runWrangler(worker, ['secret', 'put', SECRET, '--name', worker.name], { input: password })
 }
 
 /** Replaces the code of an existing Worker and sets `variables`. Everything else is kept. */
@@ -163,7 +164,7 @@ export async function updateWorker(
     // Pass an empty stdin so that wrangler does not prompt about dashboard settings that are
     // missing from the file.
     const run = (...args: string[]) =>
-      runWrangler(worker.folder, ['versions', ...args, '--config', file], { input: '' })
+      runWrangler(worker, ['versions', ...args, '--config', file], { input: '' })
     const { reports } = await run('upload')
     const id = reports.find(({ type }) => type === 'version-upload')?.version_id
     if (!id) throw unreadable(['versions', 'upload'])

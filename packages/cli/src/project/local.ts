@@ -5,7 +5,13 @@ import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
 import { warn } from '../output/terminal.ts'
 import { bindingsOf, DEFAULT_SERVICE, hasMembers } from './binding.ts'
 import { configFile, findConfig } from './config.ts'
-import { environmentNames, findEnvironment, selectedName, workerName } from './environment.ts'
+import {
+  environmentNames,
+  environmentOf,
+  findEnvironment,
+  selectedName,
+  workerName,
+} from './environment.ts'
 
 /** Returns a folder in Wrangler's state directory, unless `.quorate` already holds a cluster. */
 export function defaultDataDir(project = '.'): string {
@@ -19,7 +25,7 @@ export function defaultDataDir(project = '.'): string {
  * and `app` is the command that runs the app.
  */
 export function projectSetup(flag?: string, app: readonly string[] = []) {
-  const config = configFile('.') === undefined ? undefined : findConfig('.')
+  const config = projectConfig()
   const names = config ? environmentNames(config) : []
   // Other programs have these flags too, so ignore a value that is not an environment's name.
   const fromApp = app
@@ -40,12 +46,22 @@ export function projectSetup(flag?: string, app: readonly string[] = []) {
   }
 }
 
-/** Returns the Worker that `quorate deploy` creates or updates. */
+function projectConfig() {
+  return configFile('.') === undefined ? undefined : findConfig('.')
+}
+
+/** Returns the Worker that `quorate deploy` creates or updates, and the app's account. */
 export function deploymentOf({ name, env }: { readonly name?: string; readonly env?: string }) {
-  if (name !== undefined) return { name, environment: selectedName('.', env) ?? '' }
-  const { environment = '', isDefined, service } = projectSetup(env)
+  const config = projectConfig()
+  const environment = selectedName('.', env) ?? ''
+  const account = String((config && environmentOf(config, environment).data.account_id) ?? '')
+  return { name: name ?? boundService(environment), environment, account: account || undefined }
+}
+
+function boundService(environment: string): string {
+  const { isDefined, service } = projectSetup(environment)
   // The top level's binding may be production's, so another environment never falls back to it.
-  return { name: (isDefined && service) || workerName(DEFAULT_SERVICE, environment), environment }
+  return (isDefined && service) || workerName(DEFAULT_SERVICE, environment)
 }
 
 /** Returns the URL of the cluster that a binding names. Creates it if it does not exist yet. */

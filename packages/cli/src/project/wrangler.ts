@@ -6,6 +6,14 @@ import { text } from 'node:stream/consumers'
 import { CommandError } from '../errors.ts'
 import { withTemporaryDir } from '../temporary.ts'
 
+/** Where wrangler runs. */
+export interface Location {
+  /** The folder that contains the code and wrangler.toml. */
+  readonly folder: string
+  /** The ID of the Cloudflare account. If undefined, wrangler chooses one or asks. */
+  readonly account?: string | undefined
+}
+
 interface Run {
   /**
    * The text to send to wrangler's stdin. If omitted, wrangler may prompt in the terminal, for
@@ -46,15 +54,15 @@ export class WranglerError extends CommandError {
   }
 }
 
-/** Runs wrangler in `folder`. Throws a WranglerError if it fails. */
+/** Runs wrangler. Throws a WranglerError if it fails. */
 export function runWrangler(
-  folder: string,
+  location: Location,
   args: readonly string[],
   run: Run = {},
 ): Promise<Result> {
   return withTemporaryDir(async (dir) => {
     const file = join(dir, 'output')
-    const { code, stdout } = await spawnWrangler(folder, args, file, run)
+    const { code, stdout } = await spawnWrangler(location, args, file, run)
     const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : []
     const reports = lines.filter((line) => line !== '').map((line) => JSON.parse(line) as Report)
     if (code === 0) return { stdout, reports }
@@ -64,7 +72,7 @@ export function runWrangler(
 }
 
 async function spawnWrangler(
-  folder: string,
+  { folder, account = process.env.CLOUDFLARE_ACCOUNT_ID }: Location,
   args: readonly string[],
   outputFile: string,
   { input, capture = false }: Run,
@@ -73,7 +81,13 @@ async function spawnWrangler(
   const PATH = [process.env.PATH, localBin].join(delimiter)
   const child = spawn('wrangler', [...args], {
     cwd: folder,
-    env: { ...process.env, ...APP_VARIABLES, PATH, WRANGLER_OUTPUT_FILE_PATH: outputFile },
+    env: {
+      ...process.env,
+      ...APP_VARIABLES,
+      PATH,
+      CLOUDFLARE_ACCOUNT_ID: account,
+      WRANGLER_OUTPUT_FILE_PATH: outputFile,
+    },
     // Send wrangler's output to stderr, because stdout is reserved for the command's result.
     stdio: [input === undefined ? 'inherit' : 'pipe', capture ? 'pipe' : 2, 'inherit'],
     shell: process.platform === 'win32',

@@ -133,6 +133,19 @@ test("the app's Wrangler variables select the Worker, but do not reach wrangler"
   expect(out).toContain('quorate init --service quorate-staging --env staging')
 })
 
+test("deploy uses the account of the app's environment", async () => {
+  const { dir, account, quorate } = await setUp({ ...deployed(SECRET), id: 'own' })
+  const env = { staging: { account_id: 'own' }, production: {} }
+  writeFileSync(join(dir, 'wrangler.json'), JSON.stringify({ account_id: 'shared', env }))
+  // As in wrangler, the file takes precedence over the variable.
+  vi.stubEnv('CLOUDFLARE_ACCOUNT_ID', 'own')
+  expect((await quorate('deploy', '--env', 'production')).code).toBe(1)
+  vi.stubEnv('CLOUDFLARE_ACCOUNT_ID', 'other')
+  await quorate('deploy', '--env', 'staging')
+  await quorate('deploy', '--env', 'staging', '--name', 'quorate')
+  expect(account().live).toEqual([2])
+})
+
 test('--replicas adds and removes read replicas, and keeps QUORATE_REPLICAS current', async () => {
   const { account, quorate, asRoot } = await setUp()
   const configured = () =>
