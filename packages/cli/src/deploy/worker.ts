@@ -13,10 +13,10 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { CommandError } from '../errors.ts'
 import { findConfig } from '../project/config.ts'
-import { type Location, runWrangler, WranglerError } from '../project/wrangler.ts'
+import { runWrangler, type WranglerContext, WranglerError } from '../project/wrangler.ts'
 import { withTemporaryDir } from '../temporary.ts'
 
-export interface Worker extends Location {
+export interface Worker extends WranglerContext {
   readonly name: string
 }
 

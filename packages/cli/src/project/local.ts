@@ -5,13 +5,7 @@ import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
 import { warn } from '../output/terminal.ts'
 import { bindingsOf, DEFAULT_SERVICE, hasMembers } from './binding.ts'
 import { configFile, findConfig } from './config.ts'
-import {
-  environmentNames,
-  environmentOf,
-  findEnvironment,
-  selectedName,
-  workerName,
-} from './environment.ts'
+import { environmentNames, findEnvironment, selectedName, workerName } from './environment.ts'
 
 /** Returns a folder in Wrangler's state directory, unless `.quorate` already holds a cluster. */
 export function defaultDataDir(project = '.'): string {
@@ -25,7 +19,7 @@ export function defaultDataDir(project = '.'): string {
  * and `app` is the command that runs the app.
  */
 export function projectSetup(flag?: string, app: readonly string[] = []) {
-  const config = projectConfig()
+  const config = configFile('.') === undefined ? undefined : findConfig('.')
   const names = config ? environmentNames(config) : []
   // Other programs have these flags too, so ignore a value that is not an environment's name.
   const fromApp = app
@@ -40,28 +34,19 @@ export function projectSetup(flag?: string, app: readonly string[] = []) {
     environment,
     /** Whether the file defines the selected environment. If not, the top level applies. */
     isDefined: name === (environment ?? ''),
+    account: data.account_id ? String(data.account_id) : undefined,
     service: typeof service === 'string' ? service : undefined,
     cluster: String(Object(props).cluster ?? DEFAULT_CLUSTER),
     embedsCluster: service === undefined && hasMembers(data),
   }
 }
 
-function projectConfig() {
-  return configFile('.') === undefined ? undefined : findConfig('.')
-}
-
 /** Returns the Worker that `quorate deploy` creates or updates, and the app's account. */
 export function deploymentOf({ name, env }: { readonly name?: string; readonly env?: string }) {
-  const config = projectConfig()
-  const environment = selectedName('.', env) ?? ''
-  const account = String((config && environmentOf(config, environment).data.account_id) ?? '')
-  return { name: name ?? boundService(environment), environment, account: account || undefined }
-}
-
-function boundService(environment: string): string {
-  const { isDefined, service } = projectSetup(environment)
+  const { environment = '', isDefined, service, account } = projectSetup(env)
   // The top level's binding may be production's, so another environment never falls back to it.
-  return (isDefined && service) || workerName(DEFAULT_SERVICE, environment)
+  const bound = (isDefined && service) || workerName(DEFAULT_SERVICE, environment)
+  return { name: name ?? bound, environment, account }
 }
 
 /** Returns the URL of the cluster that a binding names. Creates it if it does not exist yet. */

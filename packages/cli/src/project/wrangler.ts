@@ -6,8 +6,8 @@ import { text } from 'node:stream/consumers'
 import { CommandError } from '../errors.ts'
 import { withTemporaryDir } from '../temporary.ts'
 
-/** Where wrangler runs. */
-export interface Location {
+/** The folder in which wrangler runs, and the account that it uses. */
+export interface WranglerContext {
   /** The folder that contains the code and wrangler.toml. */
   readonly folder: string
   /** The ID of the Cloudflare account. If undefined, wrangler chooses one or asks. */
@@ -56,13 +56,13 @@ export class WranglerError extends CommandError {
 
 /** Runs wrangler. Throws a WranglerError if it fails. */
 export function runWrangler(
-  location: Location,
+  context: WranglerContext,
   args: readonly string[],
   run: Run = {},
 ): Promise<Result> {
   return withTemporaryDir(async (dir) => {
     const file = join(dir, 'output')
-    const { code, stdout } = await spawnWrangler(location, args, file, run)
+    const { code, stdout } = await spawnWrangler(context, args, file, run)
     const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : []
     const reports = lines.filter((line) => line !== '').map((line) => JSON.parse(line) as Report)
     if (code === 0) return { stdout, reports }
@@ -72,7 +72,7 @@ export function runWrangler(
 }
 
 async function spawnWrangler(
-  { folder, account = process.env.CLOUDFLARE_ACCOUNT_ID }: Location,
+  { folder, account = process.env.CLOUDFLARE_ACCOUNT_ID }: WranglerContext,
   args: readonly string[],
   outputFile: string,
   { input, capture = false }: Run,

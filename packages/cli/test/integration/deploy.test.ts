@@ -144,6 +144,9 @@ test("deploy uses the account of the app's environment", async () => {
   await quorate('deploy', '--env', 'staging')
   await quorate('deploy', '--env', 'staging', '--name', 'quorate')
   expect(account().live).toEqual([2])
+  // A misspelled environment must not fall back to the top level's account.
+  const { err } = await quorate('deploy', '--env', 'stagin', '--name', 'quorate')
+  expect(err).toContain('has no environment "stagin"')
 })
 
 test('--replicas adds and removes read replicas, and keeps QUORATE_REPLICAS current', async () => {
