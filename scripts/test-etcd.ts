@@ -68,14 +68,17 @@ const COMPARISONS: Readonly<Record<string, (dir: string) => Promise<Script>>> = 
   },
 }
 
+const names = Object.keys(COMPARISONS)
+const only = values.only?.split(',') ?? names
 let passed = 0
 let failed = 0
 const failures: string[] = []
 try {
-  for (const name of values.only?.split(',') ?? Object.keys(COMPARISONS)) {
-    const start = COMPARISONS[name]
-    if (start === undefined)
-      throw new Error(`unknown comparison "${name}". Valid: ${Object.keys(COMPARISONS).join(', ')}`)
+  for (const name of only)
+    if (!names.includes(name))
+      throw new Error(`unknown comparison "${name}". Valid comparisons: ${names.join(', ')}`)
+  for (const [name, start] of Object.entries(COMPARISONS)) {
+    if (!only.includes(name)) continue
     console.log(`== ${name}`)
     await run(name, await start(mkdtempSync(join(work, `${name}-`))))
     servers.end()
@@ -152,16 +155,16 @@ async function run(name: string, { args, env }: Script): Promise<void> {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...process.env, ...env },
   })
-  let output = ''
-  for (const stream of [child.stdout, child.stderr])
-    stream.setEncoding('utf8').on('data', (text: string) => {
-      output += text
-      process.stdout.write(text)
+  const output = { stdout: '', stderr: '' }
+  for (const stream of ['stdout', 'stderr'] as const)
+    child[stream].setEncoding('utf8').on('data', (text: string) => {
+      output[stream] += text
+      process[stream].write(text)
     })
   await new Promise((resolve) => child.once('close', resolve))
-  const [, good = 0, bad = 1] = /^(\d+) passed, (\d+) failed$/m.exec(output) ?? []
+  const [, good = 0, bad = 1] = /(\d+) passed, (\d+) failed\s*$/.exec(output.stdout) ?? []
   passed += Number(good)
   failed += Number(bad)
-  if (Number(bad) > 0)
-    failures.push(`MISMATCH in ${name}: ${output.replace(/\s+/g, ' ').slice(0, EXCERPT_LENGTH)}`)
+  const excerpt = `${output.stdout} ${output.stderr}`.replace(/\s+/g, ' ').slice(0, EXCERPT_LENGTH)
+  if (Number(bad) > 0) failures.push(`MISMATCH in ${name}: ${excerpt}`)
 }
