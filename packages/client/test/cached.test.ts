@@ -1,7 +1,7 @@
 /** When a cached read waits, how stale it may be and which calls it makes, on virtual time. */
 import { describe, expect, test, vi } from 'vitest'
-import { createRandom } from '../../../test/etcd/compare.ts'
 import { b64, bytes, unb64 } from '../../../test/harness/encoding.ts'
+import { Prng } from '../../../test/harness/prng.ts'
 import { RangeResponse } from '../src/generated/messages.ts'
 import { type CachedOptions, type ConnectOptions, connect, op } from '../src/index.ts'
 import { encode } from '../src/protobuf.ts'
@@ -120,8 +120,8 @@ describe('refreshing', () => {
     [30_000, 85],
   ])('at one read per %i ms on average, about %i in 100 wait', async (gap, percent) => {
     const READS = 4000
-    const { int } = createRandom(1)
-    vi.mocked(Math.random).mockImplementation(() => int(2 ** 32) / 2 ** 32)
+    const random = new Prng(1n, 'reads')
+    vi.mocked(Math.random).mockImplementation(() => random.float())
     Object.assign(cluster('on'), { lifetime: 5000, latency: 20 })
     const { readAt } = reader()
     let waited = 0
