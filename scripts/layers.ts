@@ -17,7 +17,7 @@ export const LAYERS: readonly (readonly string[])[] = [
   ['backup'],
   ['etcd'],
   ['mvcc'],
-  ['lease', 'auth', 'cluster', 'schema'],
+  ['lease', 'auth', 'cluster', 'schema', 'rollout'],
   ['raft'],
   ['proto', 'bbolt'],
   ['base'],

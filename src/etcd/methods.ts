@@ -128,6 +128,10 @@ const METHODS = {
   [Method.GET_SCHEMA]: row('keys', 'user', 'quorum', null),
   [Method.REPORT_OUTCOME]: row('rollout', 'read', 'local', null, 'sameMember'),
   [Method.GET_OUTCOMES]: row('rollout', 'read', 'local', null, 'sameMember'),
+  [Method.START_ROLLOUT]: row('write', 'entry', 'quorum', null),
+  [Method.END_ROLLOUT]: row('write', 'entry', 'quorum', null),
+  [Method.GET_ROLLOUT]: row('rollout', 'user', 'quorum', null, 'sameMember'),
+  [Method.REPORT_ROLLOUT]: row('rollout', 'body', 'local', null, 'sameMember'),
   [Method.HASH_KV]: row('keys', 'root', 'slow', null, 'safeMode'),
   [Method.PUT]: row('write', 'entry', 'quorum', null),
   [Method.DELETE_RANGE]: row('write', 'entry', 'quorum', null),
@@ -227,6 +231,7 @@ const METHODS = {
   [Method.HOLD]: row(null, null, 'local', null, 'anyMember', 'keyless'),
   // Members propose these for themselves.
   [Method.AUTH_TOKEN_USE]: row(null, null, 'quorum', null),
+  [Method.ADVANCE_ROLLOUT]: row(null, null, 'quorum', null),
   [Method.EXPIRE_REMOVAL]: row(null, null, 'quorum', null),
   [Method.CONFIRM_REMOVAL]: row(null, null, 'quorum', null),
   // Also stands for the methods of a newer release.

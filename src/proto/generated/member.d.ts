@@ -246,7 +246,22 @@ export namespace quorate {
             REPORT_OUTCOME = 290,
 
             /** GET_OUTCOMES value */
-            GET_OUTCOMES = 291
+            GET_OUTCOMES = 291,
+
+            /** START_ROLLOUT value */
+            START_ROLLOUT = 292,
+
+            /** END_ROLLOUT value */
+            END_ROLLOUT = 293,
+
+            /** GET_ROLLOUT value */
+            GET_ROLLOUT = 294,
+
+            /** REPORT_ROLLOUT value */
+            REPORT_ROLLOUT = 295,
+
+            /** ADVANCE_ROLLOUT value */
+            ADVANCE_ROLLOUT = 296
         }
 
         /**

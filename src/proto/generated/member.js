@@ -110,6 +110,11 @@ export const quorate = $root.quorate = (() => {
          * @property {number} GET_SCHEMA=280 GET_SCHEMA value
          * @property {number} REPORT_OUTCOME=290 REPORT_OUTCOME value
          * @property {number} GET_OUTCOMES=291 GET_OUTCOMES value
+         * @property {number} START_ROLLOUT=292 START_ROLLOUT value
+         * @property {number} END_ROLLOUT=293 END_ROLLOUT value
+         * @property {number} GET_ROLLOUT=294 GET_ROLLOUT value
+         * @property {number} REPORT_ROLLOUT=295 REPORT_ROLLOUT value
+         * @property {number} ADVANCE_ROLLOUT=296 ADVANCE_ROLLOUT value
          */
         member.Method = (function() {
             const valuesById = $Object.create(null), values = $Object.create(valuesById);
@@ -192,6 +197,11 @@ export const quorate = $root.quorate = (() => {
             values[valuesById[280] = "GET_SCHEMA"] = 280;
             values[valuesById[290] = "REPORT_OUTCOME"] = 290;
             values[valuesById[291] = "GET_OUTCOMES"] = 291;
+            values[valuesById[292] = "START_ROLLOUT"] = 292;
+            values[valuesById[293] = "END_ROLLOUT"] = 293;
+            values[valuesById[294] = "GET_ROLLOUT"] = 294;
+            values[valuesById[295] = "REPORT_ROLLOUT"] = 295;
+            values[valuesById[296] = "ADVANCE_ROLLOUT"] = 296;
             return values;
         })();
 
