@@ -13,7 +13,7 @@ export interface ConfigVariables<Output> {
 
 /**
  * Returns middleware that runs the later handlers in `config.run`, and sets `c.var.config`. `keyOf`
- * returns the ID of the request's user.
+ * returns the ID of the request's user. A request without one gets the stored values.
  *
  * ```ts
  * import { withConfig } from '@quorate/client/hono'
@@ -41,7 +41,8 @@ export function withConfig<Input, Output>(
       await next()
       // Hono has already turned an exception into a response, which may even have status 200.
       // Only an HTTPException, which has `getResponse`, is a deliberate response.
-      if (c.res.status >= 500 || (c.error && !('getResponse' in c.error))) trial.fail()
+      if (c.error && !('getResponse' in c.error)) trial.fail()
+      return c.res
     }
     await config.run(await keyOf(c), work, options)
   }

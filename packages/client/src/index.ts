@@ -24,6 +24,8 @@ export {
   type ConfigIssue,
   type ConfigPatch,
   type ConfigRollbackResult,
+  type ConfigRollout,
+  type ConfigRolloutOptions,
   type ConfigRunKey,
   type ConfigRunOptions,
   type ConfigSchema,

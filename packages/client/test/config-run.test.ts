@@ -1,192 +1,176 @@
-/** What `config.run` and the Hono middleware do with a candidate. See also the CLI's rollout test. */
+/** What a request sees inside `config.run` and the Hono middleware, and how its outcome counts. */
 import { Hono } from 'hono'
 import { HTTPException } from 'hono/http-exception'
-import { expect, expectTypeOf, test } from 'vitest'
-import * as z from 'zod'
+import { describe, expect, expectTypeOf, onTestFinished, test, vi } from 'vitest'
 import { useJumpingClock } from '../../../test/harness/timers.ts'
-import { Deployment, LOCAL_ORIGIN } from '../../../test/worker/deployment.ts'
+import { LOCAL_ORIGIN } from '../../../test/worker/deployment.ts'
 import { sleep } from '../src/base/time.ts'
-import { CANDIDATE_KEY, type Candidate } from '../src/config/candidate.ts'
 import { withConfig } from '../src/hono.ts'
 import { type ConfigWork, connect, defineConfig } from '../src/index.ts'
-import { SetCacheLifetime } from '../src/rpc.ts'
+import { BOB, CY, FIELDS, SHOP, setUp } from './trial-fixture.ts'
 
 useJumpingClock()
 
-const fields = { discount: z.int().max(50).default(0), sale: z.boolean().default(true) }
-const shop = defineConfig('shop/', { fields, fallback: {} })
-const USERS = Array.from({ length: 2000 }, (_, i) => `user${i}`)
 /** The clients of HTTP APIs throw such errors. */
 const UPSTREAM_ERROR = Object.assign(new Error('no such model'), { status: 404 })
-
-async function setUp() {
-  const d = Deployment.single()
-  const network = { isDown: false, reports: [] as { readonly failed?: boolean }[], reporting: 200 }
-  const fetch = async (url: unknown, init?: RequestInit) => {
-    if (network.isDown) return new Response('down', { status: 502 })
-    if (!String(url).endsWith('/report')) return d.fetch(String(url), init)
-    network.reports.push(JSON.parse(String(init?.body)))
-    if (network.reporting === 0) await new Promise(() => {})
-    return network.reporting === 200
-      ? Response.json({})
-      : Response.json({ code: 14, reason: 'tooManyRequests' }, { status: 503 })
-  }
-  const q = connect({ url: LOCAL_ORIGIN, session: false, fetch })
-  await q.call(SetCacheLifetime, { lifetime_ms: 1000 })
-  const keys = q.namespace('shop/')
-  const { revision } = await keys.put('discount', '10')
-  const { ID } = await d.ok('/v3/lease/grant', { TTL: 3600 })
-  const base = { revision: String(revision), fields: 1 }
-  /** By default nearly everyone is in the trial, and every request is reported. */
-  const publish = (
-    more: Partial<Record<keyof Candidate, unknown>> = {},
-    lease = BigInt(String(ID)),
-  ) => {
-    const candidate = { set: { discount: 30 }, reset: [], stages: [0, 99.9999], stage: 1, rate: 1 }
-    return keys.put(CANDIDATE_KEY, JSON.stringify({ ...candidate, base, ...more }), { lease })
-  }
-  const config = q.config(shop, { onError() {} })
-  const discount = (user = 'ann') => config.run(user, (value) => value.discount)
-  /** Returns whether each report since the last call was a failure. */
-  const failures = async () => {
-    await sleep(10)
-    return network.reports.splice(0).map(({ failed }) => failed)
-  }
-  return { q, keys, network, publish, config, discount, failures }
-}
+const respond = (status: number) => () => new Response(null, { status })
+const fromNext = (digest: string) => () => Promise.reject(Object.assign(new Error(), { digest }))
 
 test('outside a rollout it serves the stored value, and reports nothing', async () => {
-  const { config, failures } = await setUp()
-  const result = await config.run('ann', (value, trial) => [
+  const { config, reports } = await setUp()
+  const result = await config.run(CY, async (value, trial) => [
+    value === (await config.get()),
     value.discount,
     trial.isTrial,
     trial.fail(),
   ])
-  expect([result, await failures()]).toEqual([[10, false, undefined], []])
+  expect([result, await reports()]).toEqual([[true, 10, false, undefined], []])
 })
 
-test('a user stays in the trial as it grows, and the next rollout picks others', async () => {
-  const { q, keys, publish } = await setUp()
-  const trialAt = async (stage: number) => {
-    await publish({ stages: [0, 10, 50], stage, rate: 1e12 })
-    const isolate = q.config(shop)
-    const found = new Set<string>()
-    for (const user of USERS) if (await isolate.run(user, (_, t) => t.isTrial)) found.add(user)
-    return found
-  }
-  const [none, small, large] = [await trialAt(0), await trialAt(1), await trialAt(2)]
-  expect([none, small, large].map(({ size }) => Math.round(size / 200))).toEqual([0, 1, 5])
-  expect([...small].filter((user) => !large.has(user))).toEqual([])
-  await keys.delete(CANDIDATE_KEY)
-  expect([...(await trialAt(1))].filter((user) => small.has(user)).length).toBeLessThan(50)
-})
+describe('a request sees one configuration', () => {
+  test('get and snapshot return its values, and that counts as a read', async () => {
+    const { config, publish, ends } = await setUp()
+    publish()
+    const work = async () => {
+      await sleep(5)
+      return [(await config.get()).discount, (await config.snapshot()).value.discount]
+    }
+    const results = await Promise.all([config.run(CY, work), config.run(BOB, work), work()])
+    expect(results.flat()).toEqual([30, 30, 10, 10, 10, 10])
+    expect((await ends()).map(({ fields_read }) => fields_read)).toEqual([1, 1])
+  })
 
-test('get returns the stable value during a trial', async () => {
-  const { config, publish, discount } = await setUp()
-  await publish()
-  expect([await discount(), (await config.get()).discount]).toEqual([30, 10])
-  await publish({ set: {}, reset: ['discount'] })
-  expect(await discount()).toBe(0)
-})
-
-type Fixture = Awaited<ReturnType<typeof setUp>>
-
-test.each<[string, (fixture: Fixture) => Promise<unknown>]>([
-  ['a field is set', ({ keys }) => keys.put('sale', 'false')],
-  ['a field is deleted', ({ keys }) => keys.delete('discount')],
-  ['it has no lease', ({ publish }) => publish({}, 0n)],
-  ['it has no control group', ({ publish }) => publish({ stages: [0, 100] })],
-  ['its stage does not exist', ({ publish }) => publish({ stage: 2 })],
-  ...(['set', 'reset', 'stages', 'stage', 'rate', 'base'] as const).map(
-    (name): [string, (fixture: Fixture) => Promise<unknown>] => [
-      `its ${name} is malformed`,
-      ({ publish }) => publish({ [name]: null }),
-    ],
-  ),
-  [
-    'the copy is stale',
-    ({ network }) => {
-      network.isDown = true
-      return sleep(2000)
-    },
-  ],
-])('the candidate is ignored if %s', async (_, change) => {
-  const fixture = await setUp()
-  await fixture.publish()
-  expect(await fixture.discount()).toBe(30)
-  await fixture.failures()
-  await change(fixture)
-  expect(await fixture.discount()).not.toBe(30)
-  expect(await fixture.failures()).toEqual([])
-})
-
-test("a candidate that the app's schema rejects harms nobody, and counts as a failure", async () => {
-  const { publish, discount, failures } = await setUp()
-  await publish({ set: { discount: 60 } })
-  expect([await discount(), await failures()]).toEqual([10, [true]])
-})
-
-test('a candidate whose validation hangs or throws does not hold up or fail a request', async () => {
-  const { q, keys, publish, failures } = await setUp()
-  const hanging = fields.discount.refine(
-    async (discount) => discount !== 30 || new Promise(() => {}),
-  )
-  const config = q.config(defineConfig('shop/', { fields: { discount: hanging }, fallback: {} }))
-  const discount = () => config.run('ann', (value) => value.discount)
-  await publish({ set: { discount: 'deep' } })
-  const entry = await keys.get(CANDIDATE_KEY)
-  const deep = entry?.text().replace('"deep"', '['.repeat(20_000) + ']'.repeat(20_000))
-  await keys.put(CANDIDATE_KEY, deep ?? '', { lease: entry?.lease })
-  expect([await discount().catch(String), await failures()]).toEqual([10, [true]])
-  await publish()
-  expect([await Promise.race([discount(), sleep(3000)]), await failures()]).toEqual([10, [true]])
-})
-
-test.each<[string, ConfigWork<unknown, unknown>, boolean]>([
-  ['returns', () => ({ status: 500 }), false],
-  ['responds with 404', () => new Response(null, { status: 404 }), false],
-  ['responds with 500', () => new Response(null, { status: 500 }), true],
-  ['throws', () => Promise.reject(null), true],
-  ['throws a redirect', () => Promise.reject(Response.redirect('https://example.com')), false],
-  ["throws an upstream API's 404", () => Promise.reject(UPSTREAM_ERROR), true],
-  ['reports a failure', (_, trial) => trial.fail(), true],
-  ['is slow', () => sleep(900), false],
-  ['is too slow', () => sleep(1100), true],
-])('work that %s is reported once', async (_, work, failed) => {
-  const { config, publish, failures } = await setUp()
-  await publish()
-  await config.run('ann', work, { failAfter: 1000 }).catch(() => {})
-  await sleep(2000)
-  expect(await failures()).toEqual([failed])
-})
-
-test('a report never delays or fails a request, and a shed one pauses reporting', async () => {
-  const { publish, discount, network, failures } = await setUp()
-  await publish()
-  const start = Date.now()
-  network.reporting = 0
-  expect([await discount(), Date.now()]).toEqual([30, start])
-  await failures()
-  network.reporting = 503
-  const reported: number[] = []
-  for (const ms of [0, 0, 5000]) {
-    await sleep(ms)
-    await discount()
-    reported.push((await failures()).length)
-  }
-  expect(reported.slice(0, 2)).toEqual([1, 0])
-  expect(reported[2]).toBeGreaterThan(0)
-})
-
-test('the Hono middleware sets the configuration, and counts exceptions and 5xx', async () => {
-  const { config, publish, failures } = await setUp()
-  await publish()
-  const app = new Hono()
-    .use(withConfig(config, (c) => c.req.header('user')))
-    .get('/ok', (c) => {
-      expectTypeOf(c.var.config.discount).toEqualTypeOf<number>()
-      return c.text(String(c.var.config.discount))
+  test('until failAfter, even outside a rollout', async () => {
+    const { config, client } = await setUp()
+    const write = sleep(100).then(() => client().put('shop/discount', '40'))
+    const discounts = await config.run(CY, async () => {
+      await Promise.all([write, sleep(9900)])
+      const before = await config.get()
+      await sleep(100)
+      return [before.discount, (await config.get()).discount]
     })
+    expect(discounts).toEqual([10, 40])
+  })
+
+  test('until its work returns', async () => {
+    const { config, publish } = await setUp()
+    publish()
+    const { later } = await config.run(CY, () => ({ later: sleep(5).then(() => config.get()) }))
+    expect((await later).discount).toBe(10)
+  })
+
+  test('until it writes under the prefix, which does not affect other requests', async () => {
+    const { q, config, publish } = await setUp()
+    publish()
+    const read = async () => (await config.get()).discount
+    const results = await Promise.all([
+      config.run(CY, () => config.set({ discount: 5 }).then(read)),
+      config.run(CY, () => sleep(100).then(() => q.put('shop/discount', '6').then(read))),
+      config.run(CY, () => sleep(200).then(() => q.put('elsewhere', '7').then(read))),
+    ])
+    expect(results).toEqual([5, 6, 30])
+  })
+
+  test('through any client of the same cluster, definition and keys', async () => {
+    const { q, client, config, publish, network } = await setUp()
+    publish()
+    const otherCluster = async () => {
+      network.onRefresh = async (body) => ({ ...body, header: { cluster_id: '1', revision: '9' } })
+      return connect({ url: LOCAL_ORIGIN }).config(SHOP).get()
+    }
+    const values = await config.run(CY, async () => [
+      await q.config(SHOP).get(),
+      await client().config(SHOP).get(),
+      await q.config(defineConfig('shop/', { fields: FIELDS, fallback: {} })).get(),
+      await q.namespace('tenant/').config(SHOP).get(),
+      await otherCluster(),
+    ])
+    expect(values.map(({ discount }) => discount)).toEqual([30, 30, 10, 0, 10])
+  })
+
+  test('a nested run is the same request, unless it is for another user', async () => {
+    const { config, publish, discount, ends } = await setUp()
+    publish()
+    const nested = await config.run(CY, async () => {
+      await config.run(CY, respond(500))
+      const other = await config.run(BOB, async () => (await config.get()).discount)
+      return [await discount(CY), await discount(null), other, (await config.get()).discount]
+    })
+    expect(nested).toEqual([30, 30, 10, 30])
+    expect((await ends()).map(({ trial, outcome }) => [trial, outcome])).toEqual([
+      [false, 'OK'],
+      [true, 'ERROR'],
+    ])
+  })
+
+  test("a run of another configuration does not hide the outer one's values", async () => {
+    const { q, config, publish } = await setUp()
+    publish()
+    const other = q.config(defineConfig('other/', { fields: FIELDS, fallback: {} }))
+    const values = await config.run(CY, () =>
+      other.run(BOB, async () => [await config.get(), await other.get()]),
+    )
+    expect(values.map(({ discount }) => discount)).toEqual([30, 0])
+  })
+
+  test.each([
+    ['is missing', () => undefined],
+    [
+      'cannot be loaded',
+      (name: string) => (name === 'node:async_hooks' ? expect.unreachable() : undefined),
+    ],
+  ])('if AsyncLocalStorage %s, get returns the stored values, unreported', async (_, load) => {
+    const { publish, ends } = await setUp()
+    publish()
+    vi.resetModules()
+    const fresh = await import('../src/index.ts')
+    const spy = vi.spyOn(process, 'getBuiltinModule').mockImplementation(load)
+    onTestFinished(() => spy.mockRestore())
+    const config = fresh.connect({ url: LOCAL_ORIGIN }).config(SHOP)
+    const work = async (_: unknown, { isTrial }: { isTrial: boolean }) => [
+      isTrial,
+      (await config.get()).discount,
+    ]
+    expect(await config.run(CY, work)).toEqual([true, 10])
+    expect(await ends()).toMatchObject([{ fields_read: 0 }])
+  })
+})
+
+test.each<[string, ConfigWork<unknown, unknown>, string]>([
+  ['returns', () => ({ status: 500 }), 'OK'],
+  ['responds with 200', respond(200), 'OK'],
+  ['responds with 302', respond(302), 'REDIRECT'],
+  ['responds with 304', respond(304), 'OK'],
+  ['responds with 400', respond(400), 'CLIENT_ERROR'],
+  ['responds with 500', respond(500), 'ERROR'],
+  ['throws', () => Promise.reject(null), 'ERROR'],
+  ['throws a redirect', () => Promise.reject(Response.redirect('https://a.example')), 'REDIRECT'],
+  ["throws SvelteKit's 429", () => Promise.reject({ status: 429, body: {} }), 'CLIENT_ERROR'],
+  ["throws Hono's 401", () => Promise.reject(new HTTPException(401)), 'CLIENT_ERROR'],
+  ["throws Next.js's redirect", fromNext('NEXT_REDIRECT;replace;/a;500;b;307;'), 'REDIRECT'],
+  ["throws Next.js's 404", fromNext('NEXT_HTTP_ERROR_FALLBACK;404'), 'CLIENT_ERROR'],
+  ['throws an exit status', () => Promise.reject({ status: 1 }), 'ERROR'],
+  ["throws an upstream API's 404", () => Promise.reject(UPSTREAM_ERROR), 'ERROR'],
+  ['reports a failure', (_, trial) => trial.fail(), 'ERROR'],
+  ['is slow', () => sleep(900), 'OK'],
+  ['is too slow', () => sleep(1100), 'ERROR'],
+])('work that %s ends once', async (_, work, expected) => {
+  const { config, publish, reports } = await setUp()
+  publish()
+  await config.run(CY, work, { failAfter: 1000 }).catch(() => {})
+  expect((await reports()).map(({ outcome }) => outcome)).toEqual(['STARTED', expected])
+})
+
+test('the Hono middleware sets the configuration, and classifies the response', async () => {
+  const { config, publish, ends } = await setUp()
+  publish()
+  const app = new Hono()
+    .use(withConfig(config, () => CY))
+    .get('/ok', async (c) => {
+      expectTypeOf(c.var.config.discount).toEqualTypeOf<number>()
+      return c.text(`${c.var.config.discount} ${(await config.get()).discount}`)
+    })
+    .get('/302', (c) => c.redirect('/ok'))
     .get('/503', (c) => c.text('', 503))
     .get('/own', (c) => c.text(String(c.var.trial.fail())))
     .get('/401', () => Promise.reject(new HTTPException(401)))
@@ -194,18 +178,19 @@ test('the Hono middleware sets the configuration, and counts exceptions and 5xx'
     .get('/upstream', () => Promise.reject(UPSTREAM_ERROR))
     .onError((error, c) => (error instanceof HTTPException ? error.getResponse() : c.text('sorry')))
   const results: unknown[] = []
-  for (const path of ['/ok', '/503', '/own', '/401', '/throws', '/upstream', '/missing'])
-    results.push([(await app.request(path)).status, ...(await failures())])
+  for (const path of ['/ok', '/302', '/503', '/own', '/401', '/throws', '/upstream', '/missing'])
+    results.push([(await app.request(path)).status, ...(await ends()).map((end) => end.outcome)])
   expect(results).toEqual([
-    [200, false],
-    [503, true],
-    [200, true],
-    [401, false],
-    [200, true],
-    [200, true],
-    [404, false],
+    [200, 'OK'],
+    [302, 'REDIRECT'],
+    [503, 'ERROR'],
+    [200, 'ERROR'],
+    [401, 'CLIENT_ERROR'],
+    [200, 'ERROR'],
+    [200, 'ERROR'],
+    [404, 'CLIENT_ERROR'],
   ])
-  expect(await (await app.request('/ok')).text()).toBe('30')
+  expect(await (await app.request('/ok')).text()).toBe('30 30')
 })
 
 test('rejects invalid arguments with a TypeError', async () => {

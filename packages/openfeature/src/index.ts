@@ -27,6 +27,8 @@ const FLAGD_OPTIONS = { disableDynamicCodeGeneration: true }
 /**
  * Evaluates the flags of a configuration whose entries have `flagSchema`, from memory.
  *
+ * Inside `config.run`, it evaluates that request's flags, and so takes part in guarded rollouts.
+ *
  * The provider does no I/O until the first evaluation, so you can register it at module scope.
  * Its status is that of the latest evaluation: `READY`, `STALE`, or `ERROR` if the read failed.
  *
@@ -103,9 +105,11 @@ export class QuorateProvider implements Provider {
     // Do not throw: the SDK would report a QuorateError's gRPC code as its own error code.
     if (snapshot instanceof Error) return failure(fallback, ErrorCode.GENERAL, snapshot.message)
     const { value: flags } = snapshot
+    // Read the flag even if it is absent or already parsed, because a rollout counts that.
+    const value = flags[key]
     if (!Object.hasOwn(flags, key)) return failure(fallback, ...explainAbsence(snapshot, key))
     const evaluators = this.#evaluators.get(flags) ?? new Map<string, FlagdCore>()
-    const flag = evaluators.get(key) ?? parse(key, flags[key], logger)
+    const flag = evaluators.get(key) ?? parse(key, value, logger)
     this.#evaluators.set(flags, evaluators.set(key, flag))
     const details = flag.resolve(type, key, fallback, context, logger)
     const isStale = snapshot.stale && details.errorCode === undefined

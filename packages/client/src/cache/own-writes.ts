@@ -1,6 +1,6 @@
 /** Tracks a client's writes to the prefixes that it caches, so that it sees its own writes. */
 
-import { compareBytes } from '../base/keys.ts'
+import { compareBytes, prefixEnd } from '../base/keys.ts'
 import type { Caller, LastWrite } from '../transport/caller.ts'
 
 /**
@@ -17,6 +17,8 @@ interface Keys {
 
 /** The fields that name the keys of a write. Any RPC with `key` and `range_end` is tracked. */
 interface WriteRequest extends Partial<Keys> {
+  /** The configuration of a rollout. */
+  readonly prefix?: Uint8Array
   readonly success?: readonly Operation[]
   readonly failure?: readonly Operation[]
 }
@@ -59,18 +61,24 @@ function startTracking(caller: Caller): Map<string, Tracked> {
     const written = writtenKeys(request)
     const { id, revision, unknownId } = caller.lastWrite
     for (const prefix of prefixes.values())
-      if (
-        written.some(
-          (keys) => startsBeforeEnd(keys, prefix.keys) && startsBeforeEnd(prefix.keys, keys),
-        )
-      )
+      if (overlaps(written, prefix.keys))
         prefix.last = { id, revision, unknownId: unknownId === id ? id : prefix.last.unknownId }
   }
   return prefixes
 }
 
+/** Reports whether a write request may change any of `keys`. */
+export function mayWrite(request: object, keys: Keys): boolean {
+  return overlaps(writtenKeys(request), keys)
+}
+
+function overlaps(written: readonly Keys[], other: Keys): boolean {
+  return written.some((keys) => startsBeforeEnd(keys, other) && startsBeforeEnd(other, keys))
+}
+
 /** Returns the keys that a request may write. For a transaction, both branches count. */
-function writtenKeys({ key, range_end, success = [], failure = [] }: WriteRequest): Keys[] {
+function writtenKeys({ key, range_end, prefix, success = [], failure = [] }: WriteRequest): Keys[] {
+  if (prefix !== undefined) return [{ key: prefix, range_end: prefixEnd(prefix) }]
   if (key !== undefined) return [{ key, range_end }]
   return [...success, ...failure].flatMap((operation) =>
     writtenKeys(

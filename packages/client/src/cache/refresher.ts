@@ -12,6 +12,7 @@ import {
   type CachedOptions,
   type CacheSnapshot,
   type CacheTarget,
+  type Content,
   fallbackOf,
   type Values,
 } from './snapshot.ts'
@@ -88,9 +89,9 @@ export class Refresher {
     this.#fallback = options.fallback && fallbackOf(prefix, options.fallback)
   }
 
-  /** The ID of the cluster that the copy came from. A restore changes it. */
-  get cluster(): bigint | undefined {
-    return this.#holder.content?.cluster
+  /** The content of the copy, however old. */
+  get content(): Content | undefined {
+    return this.#holder.content
   }
 
   async read({

@@ -145,7 +145,10 @@ async function bestEffort<T>(work: () => Promise<T>, ms = TIMEOUT_MS): Promise<T
   }
 }
 
-function toFields({ content: { entries, cluster, revision }, clusterLifetime }: Copy): object {
+function toFields({
+  content: { entries, cluster, revision, trial },
+  clusterLifetime,
+}: Copy): object {
   const kvs = Array.from(entries.values(), (entry) => ({
     key: entry.keyBytes,
     value: entry.value,
@@ -154,5 +157,6 @@ function toFields({ content: { entries, cluster, revision }, clusterLifetime }: 
     version: String(entry.version),
     lease: entry.lease,
   }))
-  return { lifetime: clusterLifetime, header: { cluster_id: cluster, revision }, kvs }
+  const header = { cluster_id: cluster, revision }
+  return { lifetime: clusterLifetime, header, kvs, quorate_cache: { trial } }
 }

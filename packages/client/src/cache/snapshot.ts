@@ -4,7 +4,7 @@ import { invalid } from '../base/check.ts'
 import { describe, type QuorateError } from '../base/errors.ts'
 import { type Bytes, compareBytes, KeySpace, toBytes } from '../base/keys.ts'
 import { stopwatch } from '../base/time.ts'
-import type { RangeResponse } from '../generated/messages.ts'
+import type { RangeResponse, Trial } from '../generated/messages.ts'
 import { Range } from '../generated/rpcs.ts'
 import { decodeItem } from '../internal/items.ts'
 import { type Entry, toEntry } from '../kv/entry.ts'
@@ -76,6 +76,8 @@ export interface Content {
   readonly revision: bigint
   /** Whether it came from the Cache API. Other code can write there, so it is never revalidated. */
   readonly isShared: boolean
+  /** The rollout that was running at this revision, as received. A stale response has none. */
+  readonly trial: Trial | undefined
 }
 
 /** Content, and the facts that determine how long it may be served. */
@@ -190,7 +192,7 @@ export async function readCopy(
 /** Returns the content of a response, or `unchanged` at the revision of the response. */
 export function contentOf(
   space: KeySpace,
-  { header, kvs }: Pick<RangeResponse, 'header' | 'kvs'>,
+  { header, kvs, quorate_cache: status }: Pick<RangeResponse, 'header' | 'kvs' | 'quorate_cache'>,
   unchanged?: Content,
 ): Content {
   const entries = kvs.map((kv) => toEntry(space, kv))
@@ -200,6 +202,7 @@ export function contentOf(
     cluster: header?.cluster_id ?? 0n,
     revision: header?.revision ?? 0n,
     isShared: false,
+    trial: status?.stale ? undefined : status?.trial,
   }
 }
 
@@ -216,9 +219,11 @@ export function mergeCopies(current: Copy | undefined, { replaces, ...next }: Co
   const keepsOld = isSameCluster
     ? old.revision > received.revision && old !== replaces
     : later === current
+  // A rollout starts and advances without a revision, but its end always creates one.
+  const { trial } = old.revision === received.revision ? later.content : received
   return {
     ...later,
-    content: keepsOld ? old : { ...received, entries: reuse(old.entries, received.entries) },
+    content: keepsOld ? old : { ...received, entries: reuse(old.entries, received.entries), trial },
     writeId: isSameCluster ? Math.max(current.writeId, next.writeId) : later.writeId,
   }
 }

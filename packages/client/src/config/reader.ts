@@ -5,12 +5,15 @@ import { pause, stopwatch } from '../base/time.ts'
 import { type ErrorHandler, logError, report } from '../cache/errors.ts'
 import { MEMORY_MS } from '../cache/policy.ts'
 import { Refresher } from '../cache/refresher.ts'
-import type { CachedOptions, Values } from '../cache/snapshot.ts'
+import type { CachedOptions, Content, Values } from '../cache/snapshot.ts'
+import type { Rejection } from '../generated/messages.ts'
 import { Range } from '../generated/rpcs.ts'
 import { type Entry, toEntry } from '../kv/entry.ts'
 import type { CallOptions } from '../transport/caller.ts'
 import { choiceOf, fallbacksOf, invalidFallback } from './definition.ts'
 import { Field, type LookUp } from './field.ts'
+import { Reporter, reasonOf } from './reporter.ts'
+import { Run } from './run.ts'
 import { Trials } from './trial.ts'
 import {
   ConfigError,
@@ -40,7 +43,22 @@ interface View<Output> {
   /** The fields that were not final when `result` was computed, and their verdicts at that time. */
   unfinished: readonly Field[]
   verdicts?: readonly unknown[]
-  result?: Pick<ConfigSnapshot<Output>, 'value' | 'invalid'> | ConfigError
+  result?: Result<Output>
+}
+
+interface Result<Output> extends Pick<ConfigSnapshot<Output>, 'invalid'> {
+  /** What reads return or throw. */
+  readonly value: Frozen<Output> | ConfigError
+  /** The invalid fields that the cluster has yet to be told about. */
+  readonly unreported: Rejection[]
+}
+
+/** The stored values, and their source. */
+interface Stored<Output> {
+  readonly snapshot: ConfigSnapshot<Output>
+  readonly cluster: bigint | undefined
+  /** Their copy, unless it is stale. */
+  readonly fresh: Content | undefined
 }
 
 /** Validates each change of a field once, and remembers the result. */
@@ -49,7 +67,7 @@ export class ConfigReader<Output> {
   readonly #target: ConfigTarget
   readonly #onError: ErrorHandler
   readonly #cache: Refresher
-  readonly #trials: Trials<Output>
+  readonly #trials: Trials
   readonly #fallbacks: ReadonlyMap<string, Choice>
   readonly #jitter = 1 + Math.random() / 2
   #view: View<Output> | undefined
@@ -69,13 +87,10 @@ export class ConfigReader<Output> {
   }
 
   async read(options: CallOptions): Promise<ConfigSnapshot<Output>> {
-    const snapshot = await this.#cache.read(options)
-    const { value, invalid } = await this.#resultOf(snapshot, options)
-    const { revision, stale, error } = snapshot
-    const result = { value, revision, stale, error, invalid }
+    const { snapshot } = await this.#read(options, '')
     // Unlike `withJSON`, this leaves the app's own values to their `toJSON` methods.
-    const toJSON = () => ({ ...result, revision: String(revision) })
-    return Object.defineProperty(result, 'toJSON', { value: toJSON })
+    const toJSON = () => ({ ...snapshot, revision: String(snapshot.revision) })
+    return Object.defineProperty({ ...snapshot }, 'toJSON', { value: toJSON })
   }
 
   async run<T>(
@@ -83,10 +98,33 @@ export class ConfigReader<Output> {
     work: ConfigWork<Output, T>,
     { failAfter = FAIL_AFTER_MS, ...options }: ConfigRunOptions,
   ): Promise<T> {
-    const snapshot = await this.#cache.read(options)
-    const { value } = await this.#resultOf(snapshot, options)
-    // A stale copy may have missed the abort.
-    return this.#trials.run(snapshot.stale ? null : snapshot.entries, value, key, work, failAfter)
+    const user = String(key ?? '')
+    const found = await this.#read(options, user)
+    if (found instanceof Run) return found.join(work)
+    const { snapshot, cluster, fresh } = found
+    const assignment = fresh?.trial
+      ? await this.#trials.assign(snapshot, fresh, user, failAfter)
+      : { snapshot, isTrial: false }
+    return new Run({ target: this.#target, cluster, user, failAfter }, assignment).start(work)
+  }
+
+  /** Returns the run that the caller is part of, or else the stored values. */
+  async #read(options: CallOptions, user: string): Promise<Run<Output> | Stored<Output>> {
+    const run = Run.around<Output>(this.#target, user)
+    if (run) return run
+    const copy = await this.#cache.read(options)
+    const { entries, revision, stale, error } = copy
+    const { content } = this.#cache
+    // A stale copy may have missed the end of its trial, and a refresh may have just replaced it.
+    const fresh = !stale && content?.entries === entries ? content : undefined
+    const { value, invalid, unreported } = await this.#resultOf(copy, options)
+    // Otherwise, every isolate that shares the copy would report.
+    if (unreported.length > 0 && fresh?.isShared === false)
+      new Reporter(this.#target, fresh.cluster).reject(unreported.splice(0))
+    if (value instanceof ConfigError) throw value
+    const snapshot = { value, revision, stale, error, invalid }
+    const cluster = content?.cluster
+    return Run.around<Output>(this.#target, user, cluster) ?? { snapshot, cluster, fresh }
   }
 
   /** Reports what an asynchronous validator rejects, before an outage needs the fallback. */
@@ -108,7 +146,6 @@ export class ConfigReader<Output> {
       if (verdicts.some((verdict, i) => verdict !== view.verdicts?.[i])) delete view.result
     }
     view.result ??= this.#compute(view)
-    if (view.result instanceof ConfigError) throw view.result
     return view.result
   }
 
@@ -116,7 +153,8 @@ export class ConfigReader<Output> {
   #replaceView({ entries, revision }: Values): Promise<unknown> {
     const { definition } = this.#target
     const hasCopy = revision > 0n
-    const cluster = hasCopy ? this.#cache.cluster : undefined
+    const cluster = hasCopy ? this.#cache.content?.cluster : undefined
+    if (cluster) new Reporter(this.#target, cluster).noteEnd(entries)
     // A restored cluster reuses revisions and versions for other values.
     const known = this.#view?.cluster === cluster ? this.#view?.fields : undefined
     const keys = (hasCopy ? entries : this.#fallbacks).keys()
@@ -179,7 +217,7 @@ export class ConfigReader<Output> {
   }
 
   /** Returns what reads return or throw, and reports each invalid value once. */
-  #compute(view: View<Output>): NonNullable<View<Output>['result']> {
+  #compute(view: View<Output>): Result<Output> {
     const { prefix, entries, fallback } = this.#target.definition
     const errorOf = (issues: ConfigError['issues']) =>
       new ConfigError('FAILED_PRECONDITION', `invalid field under "${prefix}"`, issues)
@@ -187,18 +225,21 @@ export class ConfigReader<Output> {
     view.verdicts = view.unfinished.flatMap(verdictsOf)
     const values = new Map<string, unknown>()
     const invalid = []
+    const unreported: Rejection[] = []
     for (const [name, field] of view.fields) {
       const { first, served } = field
       const { issues } = first.result
       if (served) values.set(name, served.result.value)
       if (!issues || (served && !first.entry)) continue
       invalid.push({ field: name, issues })
+      const mod_revision = first.entry?.revision ?? 0n
+      if (!first.isPending) unreported.push({ field: name, mod_revision, reason: reasonOf(issues) })
       if (!field.isReported) report(this.#onError, errorOf(issues))
       field.isReported = true
     }
     const missing = entries && fallback ? [] : invalid.filter(({ field }) => !values.has(field))
-    if (missing.length > 0) return errorOf(missing.flatMap(({ issues }) => issues))
-    return { value: objectOf(values) as Frozen<Output>, invalid }
+    const error = missing.length > 0 && errorOf(missing.flatMap(({ issues }) => issues))
+    return { value: error || (objectOf(values) as Frozen<Output>), invalid, unreported }
   }
 }
 

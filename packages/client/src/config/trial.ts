@@ -1,143 +1,183 @@
-/** Serves the candidate of a guarded rollout to some requests, and reports a sample of outcomes. */
+/** Serves the candidate of a rollout to some users, and reports a sample of their requests. */
 import { waitUntil } from '#wait-until'
 import { after, pause, stopwatch } from '../base/time.ts'
-import type { Values } from '../cache/snapshot.ts'
-import { ReportOutcome } from '../generated/rpcs.ts'
-import type { Entry } from '../kv/entry.ts'
-import { CANDIDATE_KEY, type Candidate, parseCandidate, samplingOf } from './candidate.ts'
+import type { Content } from '../cache/snapshot.ts'
+import type { Outcome, Trial } from '../generated/messages.ts'
 import { schemaOf, validateField } from './definition.ts'
-import type { ConfigRunKey, ConfigWork, Frozen } from './types.ts'
-import { isFieldName, objectOf, VALIDATOR_WAIT_MS } from './values.ts'
+import { type Report, Reporter, reasonOf } from './reporter.ts'
+import { trackReads } from './track-reads.ts'
+import type { ConfigDefinition, ConfigSnapshot, Frozen } from './types.ts'
+import { Choice, objectOf } from './values.ts'
 import type { ConfigTarget } from './writer.ts'
 
-/** How long an isolate sends no reports after one has failed, in milliseconds. */
-const PAUSE_MS = 5000
+/** The cluster's limits on a rollout. A reader ignores a trial that exceeds them. */
+const MAX_PERCENT = 50
+const MAX_CHANGES = 16
+const MAX_BYTES = 32 * 1024
+/** How often an asynchronous validator that has not accepted the candidate runs, in milliseconds. */
+const RECHECK_MS = 2000
 
-/** A rollout, as one version of the keys shows it. */
-interface Trial {
-  readonly candidate: Candidate
-  /** The revision at which the candidate's key was created. */
-  readonly id: bigint
-  /** The changed fields, once a request has needed them. Null if one is invalid. */
-  changes?: readonly (readonly [string, unknown])[] | null
-  /** The configuration with those changes, for each value without them. */
-  readonly values: WeakMap<object, object>
+/** The part that one request has in a rollout. */
+export interface Assignment<Output> {
+  readonly snapshot: ConfigSnapshot<Output>
+  readonly isTrial: boolean
+  /** Reports the outcome of a sampled request. Only the first call counts. */
+  readonly end?: (outcome: Outcome) => void
 }
 
-export class Trials<Output> {
+export class Trials {
   readonly #target: ConfigTarget
-  readonly #trials = new WeakMap<Values['entries'], Trial | undefined>()
-  #sinceFailedReport = (): number => PAUSE_MS
+  #candidate: Candidate | undefined
 
   constructor(target: ConfigTarget) {
     this.#target = target
   }
 
-  /** Implements `config.run`. `stable` is the value of `entries`, which are null if stale. */
-  async run<T>(
-    entries: Values['entries'] | null,
-    stable: Frozen<Output>,
-    key: ConfigRunKey,
-    work: ConfigWork<Output, T>,
+  /** `stored` has the values of `content`, which must not be stale. */
+  async assign<Output>(
+    stored: ConfigSnapshot<Output>,
+    { cluster, trial }: Content,
+    user: string,
     failAfter: number,
-  ): Promise<T> {
-    if (entries && !this.#trials.has(entries)) this.#trials.set(entries, trialOf(entries))
-    const trial = entries && this.#trials.get(entries)
-    if (!entries || !trial) return work(stable, { isTrial: false, fail() {} })
-    const { stages, stage } = trial.candidate
-    const position = key === undefined || key === null ? Math.random() : hash(`${trial.id}/${key}`)
-    const isAssigned = 100 * position < (stages[stage] as number)
-    const end = this.#observe(trial, isAssigned, failAfter)
-    const fail = () => end(true)
-    try {
-      // The validator may hang.
-      if (isAssigned && trial.changes === undefined)
-        await pause(
-          VALIDATOR_WAIT_MS,
-          undefined,
-          this.#validate(trial).catch(() => {}),
-        )
-      const isTrial = isAssigned && Boolean(trial.changes)
-      // A candidate that this app has not accepted must not pass, but need not harm the request.
-      if (isAssigned && !isTrial) fail()
-      const result = await work(isTrial ? withChanges(stable, trial) : stable, { isTrial, fail })
-      end(result instanceof Response && result.status >= 500)
-      return result
-    } catch (thrown) {
-      // Frameworks throw redirects and client errors. An Error's status may be an upstream API's.
-      const { status } = Object(thrown)
-      end(thrown instanceof Error || !(status >= 200 && status < 500))
-      throw thrown
+  ): Promise<Assignment<Output>> {
+    const unchanged = { snapshot: stored, isTrial: false }
+    if (!trial || !isValid(trial)) return unchanged
+    const reporter = new Reporter(this.#target, cluster)
+    const { id, step } = trial
+    if (reporter.hasEnded(id)) return unchanged
+    if (user === '') {
+      if (Math.random() * trial.control_one_in < 1 && reporter.takeTurn(id, ''))
+        void reporter.send({ id, step, outcome: 'ANONYMOUS' })
+      return unchanged
     }
-  }
 
-  async #validate(trial: Trial): Promise<void> {
     const { definition } = this.#target
-    const { set, reset } = trial.candidate
-    const names = [...reset, ...Object.keys(set)].filter((name) => schemaOf(definition, name))
-    const jsonOf = (name: string) =>
-      Object.hasOwn(set, name) ? JSON.stringify(set[name]) : undefined
-    const results = await Promise.all(
-      names.map((name) => validateField(definition, name, jsonOf(name))),
-    )
-    const isValid = results.every(({ issues }) => !issues)
-    trial.changes = isValid ? names.map((name, i) => [name, results[i]?.value]) : null
-  }
+    if (this.#candidate?.name !== `${cluster}/${id}`)
+      this.#candidate = new Candidate(`${cluster}/${id}`, definition, trial)
+    const candidate = this.#candidate
+    const hashFor = (purpose: string) => hash(`${purpose}/${id}/${user}`)
+    const isAssigned = (100 * hashFor('group')) / 2 ** 32 < trial.percent
+    // A candidate that this app has not accepted must not pass, but need not harm the request.
+    const rejections = isAssigned ? await candidate.validate() : []
+    const isTrial = isAssigned && rejections.length === 0
+    const snapshot = isTrial ? candidate.applyTo(stored) : stored
+    const oneIn = isAssigned ? trial.trial_one_in : trial.control_one_in
+    const report = { id, step, user: hashFor('user'), trial: isAssigned }
+    if (hashFor('sample') * oneIn >= 2 ** 32 || !reporter.takeTurn(id, report.user))
+      return { snapshot, isTrial }
 
-  /**
-   * Returns a function that reports the request's outcome, if the request is in the sample. Only
-   * its first call counts. Each request sends its own report, because the isolate may serve no
-   * other.
-   */
-  #observe({ candidate, id }: Trial, trial: boolean, failAfter: number) {
-    const { stages, stage, rate } = candidate
-    const percent = stages[stage] as number
-    if (Math.random() >= samplingOf(rate, trial ? percent : 100 - percent)) return () => {}
-    let end = (_failed: boolean): void => {}
-    const outcome = new Promise<boolean>((resolve) => {
-      end = resolve
+    const { bits } = candidate
+    let fields_read = rejections.reduce((all, { field }) => all | (bits.get(field) ?? 0), 0)
+    const value = trackReads(snapshot.value as never, bits, !!definition.entries, (read) => {
+      fields_read |= read
     })
-    const cancelTimer = after(failAfter, () => end(true))
-    const report = async (failed: boolean) => {
-      cancelTimer()
-      if (this.#sinceFailedReport() < PAUSE_MS) return
-      const { caller, space } = this.#target
-      const request = { key: space.key(CANDIDATE_KEY), create_revision: id, stage, trial, failed }
-      await caller.call(ReportOutcome, request, { isRefresh: true }).catch(() => {
-        this.#sinceFailedReport = stopwatch()
-      })
-    }
-    waitUntil(outcome.then(report))
-    return end
+    const end = await observe(reporter, report, failAfter, (outcome) => ({
+      outcome: rejections.length > 0 ? 'ERROR' : outcome,
+      fields_read,
+      rejections,
+    }))
+    return { snapshot: { ...snapshot, value: value as Frozen<Output> }, isTrial, end }
   }
 }
 
-function withChanges<T>(stable: T, { changes, values }: Trial): T {
-  const base = stable as object
-  const value = values.get(base) ?? objectOf(new Map([...Object.entries(base), ...(changes ?? [])]))
-  values.set(base, value)
-  return value as T
+/**
+ * Reports the start of a request, and returns the function that reports its end. Each request sends
+ * its own reports, because the isolate may serve no other.
+ */
+async function observe(
+  reporter: Reporter,
+  request: Report,
+  failAfter: number,
+  describe: (outcome: Outcome) => Report,
+): Promise<(outcome: Outcome) => void> {
+  const started = reporter.send({ ...request, outcome: 'STARTED' })
+  // The call leaves on the next turn of the event loop, which work that spins would never reach.
+  await pause(0)
+  const age = stopwatch()
+  let resolve = (_: Report): void => {}
+  const ended = new Promise<Report>((own) => {
+    resolve = own
+  })
+  const end = (outcome: Outcome): void => {
+    cancelTimer()
+    resolve({ ...request, ...describe(outcome), duration_ms: Math.round(age()) })
+  }
+  const cancelTimer = after(failAfter, () => end('ERROR'))
+  // An end without its start would hide another request that never ends.
+  waitUntil(started.then(async (isCounted) => isCounted && reporter.send(await ended)))
+  return end
 }
 
-/** Returns the running rollout. Any change to a field since it started has ended it. */
-function trialOf(entries: Values['entries']): Trial | undefined {
-  const entry = entries.get(CANDIDATE_KEY)
-  const candidate = parseCandidate(entry)
-  if (candidate === undefined) return undefined
-  const fields = [...entries.values()].filter(({ key }) => isFieldName(key))
-  const base = BigInt(candidate.base.revision)
-  const isUnchanged =
-    fields.length === candidate.base.fields && fields.every(({ revision }) => revision <= base)
-  return isUnchanged
-    ? { candidate, id: (entry as Entry).createRevision, values: new WeakMap() }
-    : undefined
+/** The changes of one rollout, as far as this app's definition has their fields. */
+class Candidate {
+  readonly name: string
+  /** Each field's bit in a report. */
+  readonly bits = new Map<string, number>()
+  readonly #choices = new Map<string, Choice>()
+  /** The configuration with the changes, for each one without them. */
+  readonly #values = new WeakMap<object, object>()
+  /** Undefined until the first validation has finished or timed out. */
+  #sinceCheck: (() => number) | undefined
+
+  constructor(name: string, definition: ConfigDefinition, { changes }: Trial) {
+    this.name = name
+    for (const [i, { field, value }] of changes.entries()) {
+      if (!schemaOf(definition, field)) continue
+      const json = value.length > 0 ? value : undefined
+      this.bits.set(field, 1 << i)
+      this.#choices.set(field, new Choice(field, () => validateField(definition, field, json)))
+    }
+  }
+
+  /** Returns what the app's validators reject. Only the first requests wait for them. */
+  async validate(): Promise<{ field: string; reason: string }[]> {
+    const check = () => Promise.all([...this.#choices.values()].map((choice) => choice.check()))
+    if (this.#sinceCheck === undefined) {
+      await check()
+      this.#sinceCheck = stopwatch()
+    }
+    const rejections = [...this.#choices].flatMap(([field, { result }]) =>
+      result.issues ? [{ field, reason: reasonOf(result.issues) }] : [],
+    )
+    if (rejections.length > 0 && this.#sinceCheck() >= RECHECK_MS) {
+      this.#sinceCheck = stopwatch()
+      waitUntil(check())
+    }
+    return rejections
+  }
+
+  /** Requires that `validate` has found nothing. */
+  applyTo<Output>(stored: ConfigSnapshot<Output>): ConfigSnapshot<Output> {
+    const base = stored.value as object
+    const changes = Array.from(this.#choices, ([name, { result }]) => [name, result.value] as const)
+    const value = this.#values.get(base) ?? objectOf(new Map([...Object.entries(base), ...changes]))
+    this.#values.set(base, value)
+    const invalid = stored.invalid.filter(({ field }) => !this.bits.has(field))
+    return { ...stored, value: value as Frozen<Output>, invalid }
+  }
 }
 
-/** Maps text evenly to [0, 1), with FNV-1a and the finalizer of MurmurHash3. */
+/** Decoding JSON does not check the types of numbers and strings. */
+function isValid({ id, step, percent, trial_one_in, control_one_in, changes }: Trial): boolean {
+  const isWithin = (n: number, min: number, max = 2 ** 32 - 1) =>
+    Number.isInteger(n) && n >= min && n <= max
+  return (
+    id > 0n &&
+    isWithin(step, 0) &&
+    isWithin(percent, 0, MAX_PERCENT) &&
+    isWithin(trial_one_in, 1) &&
+    isWithin(control_one_in, 1) &&
+    isWithin(changes.length, 1, MAX_CHANGES) &&
+    changes.every(({ field, value }) => typeof field === 'string' && value) &&
+    changes.reduce((bytes, { value }) => bytes + value.length, 0) <= MAX_BYTES
+  )
+}
+
+/** Maps text evenly to 32 bits, with FNV-1a and the finalizer of MurmurHash3. */
 function hash(text: string): number {
   let h = 0x811c9dc5
   for (let i = 0; i < text.length; i++) h = Math.imul(h ^ text.charCodeAt(i), 0x01000193)
   h = Math.imul(h ^ (h >>> 16), 0x85ebca6b)
   h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35)
-  return ((h ^ (h >>> 16)) >>> 0) / 2 ** 32
+  return (h ^ (h >>> 16)) >>> 0
 }

@@ -127,8 +127,8 @@ export interface ConfigSnapshot<Output> {
 }
 
 /**
- * What `config.run` assigns to the trial or the control group, such as a user's ID. If it is null
- * or undefined, the request is assigned at random.
+ * What `config.run` assigns to the trial or the control group, such as a user's ID. If it is null,
+ * undefined or empty, the request gets the stored values, and a rollout learns nothing from it.
  */
 export type ConfigRunKey = string | number | bigint | null | undefined
 
@@ -146,8 +146,8 @@ export type ConfigWork<Output, T> = (value: Frozen<Output>, trial: ConfigTrial) 
 /** Options for `config.run`. `signal` and `timeout` apply only to reading the configuration. */
 export interface ConfigRunOptions extends CallOptions {
   /**
-   * The time in milliseconds after which unfinished work counts as failed. The work itself is not
-   * interrupted. Defaults to 10,000.
+   * The time in milliseconds after which unfinished work counts as failed, and its reads return the
+   * current values. The work itself is not interrupted. Defaults to 10,000.
    */
   readonly failAfter?: number | undefined
 }
@@ -160,6 +160,36 @@ export interface ConfigSetOptions extends CommitOptions {
    * without overwriting a change that its user has not seen.
    */
   readonly ifRevision?: bigint | undefined
+}
+
+/** Options for `config.rollout`. */
+export interface ConfigRolloutOptions extends CallOptions {
+  /** Says why the change is made. It appears in the history when the rollout ends. */
+  readonly message?: string | undefined
+  /** The percentage of users at each stage: ascending, from 1 to 50. Defaults to `[1, 10, 50]`. */
+  readonly stages?: readonly number[] | undefined
+  /** How long each stage runs at least. Defaults to 300. */
+  readonly bakeSeconds?: number | undefined
+  /** The time after which the cluster aborts a rollout that is still running. Defaults to a day. */
+  readonly deadlineSeconds?: number | undefined
+  /** How many users of each group must read each changed field before a promotion. */
+  readonly minUsers?: number | undefined
+  /** The signals that the change is meant to move, and that therefore do not count as harm. */
+  readonly ignore?: readonly ('errors' | '4xx' | 'redirects' | 'latency' | 'traffic')[] | undefined
+}
+
+/** The result of `config.getRollout`. */
+export interface ConfigRollout {
+  readonly id: bigint
+  readonly state: 'running' | 'promoted' | 'aborted'
+  /** The changed fields. This and `reason` are empty unless the caller may read them all. */
+  readonly fields: readonly string[]
+  /** The percentage of users in the trial. It is 0 while the cluster measures the traffic. */
+  readonly percent: number
+  /** In plain words, what the rollout is waiting for, or why it ended. */
+  readonly reason: string
+  /** The revision at which it ended, which you can pass to `q.settle`. Null while it is running. */
+  readonly revision: bigint | null
 }
 
 /** The result of `config.rollback`. */

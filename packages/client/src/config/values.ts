@@ -9,6 +9,8 @@ export type Validation =
   | { readonly value: unknown; readonly issues?: undefined }
   | { readonly value?: undefined; readonly issues: readonly ConfigIssue[] }
 
+/** The keys that the cluster keeps under a configuration's prefix. They are not fields. */
+export const ROLLOUT_KEYS = '.rollout/'
 /** How long a read waits for an asynchronous validator, in milliseconds. */
 export const VALIDATOR_WAIT_MS = 2000
 /** How many issues are kept for one value. A long list can have one for each item. */

@@ -7,6 +7,7 @@ import {
   QuorateError,
   toError,
 } from '../base/errors.ts'
+import { openContexts } from '../base/request-context.ts'
 import {
   abortable,
   after,
@@ -342,6 +343,7 @@ export class Caller {
     const unknownId = isUnknown ? id : this.lastWrite.unknownId
     this.lastWrite = { id, revision: this.revision, unknownId }
     this.onWrite?.(request)
+    for (const context of openContexts()) context.onWrite(request)
   }
 
   /**

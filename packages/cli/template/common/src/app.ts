@@ -1,6 +1,6 @@
 import type { Client } from '@quorate/client'
 import { withConfig } from '@quorate/client/hono'
-import { Hono } from 'hono'
+import { type Context, Hono } from 'hono'
 import { getCookie } from 'hono/cookie'
 import { shop } from '../quorate.config.ts'
 import { page } from './page.ts'
@@ -9,8 +9,9 @@ import { page } from './page.ts'
 export function createApp(q: Client, dashboardUrl?: string) {
   // Requests share this cache. In an outage, it serves the last value, or else the fallback.
   const config = q.config(shop)
-  // During a rollout, a user's ID decides who gets the change. Without one, it is random.
-  const app = new Hono().use(withConfig(config, (c) => getCookie(c, 'user')))
+  // During a rollout, this ID decides who gets the change. If users log in, use the session's ID.
+  const userOf = (c: Context) => getCookie(c, 'user') ?? c.req.header('cf-connecting-ip')
+  const app = new Hono().use(withConfig(config, userOf))
 
   app.get('/', (c) => {
     const { hostname } = new URL(c.req.url)

@@ -1,0 +1,122 @@
+/**
+ * Sends a reader's reports. Their limits apply to the whole isolate, because an app may create a
+ * client for each request.
+ */
+import { waitUntil } from '#wait-until'
+import { toBytes, toText } from '../base/keys.ts'
+import { stopwatch } from '../base/time.ts'
+import type { Input } from '../base/wire.ts'
+import { resets } from '../cache/cached.ts'
+import type { Values } from '../cache/snapshot.ts'
+import type { Rejection, ReportRolloutRequest } from '../generated/messages.ts'
+import { ReportRollout } from '../generated/rpcs.ts'
+import type { ConfigIssue } from './types.ts'
+import { parse, ROLLOUT_KEYS } from './values.ts'
+import type { ConfigTarget } from './writer.ts'
+
+/** How long an isolate samples no requests after a report has failed, in milliseconds. */
+const PAUSE_MS = 5000
+/** The least time between two sampled requests of one user, in milliseconds. */
+const USER_INTERVAL_MS = 1000
+/** Both reports of a request must fit into the 30 seconds that `waitUntil` allows. */
+const TIMEOUT_MS = 9000
+const MAX_REJECTIONS = 16
+const MAX_REASON_CHARS = 200
+const MAX_REMEMBERED = 1000
+
+export type Report = Omit<Input<ReportRolloutRequest>, 'prefix'>
+
+/** When each of the most recent keys was added. */
+class Recent {
+  readonly #ages = new Map<string, () => number>()
+
+  has(key: string, withinMs = Number.POSITIVE_INFINITY): boolean {
+    return (this.#ages.get(key)?.() ?? withinMs) < withinMs
+  }
+
+  /** Returns false instead if it already has the key. */
+  add(key: string, withinMs?: number): boolean {
+    if (this.has(key, withinMs)) return false
+    this.#ages.delete(key)
+    const [oldest = ''] = this.#ages.keys()
+    if (this.#ages.size >= MAX_REMEMBERED) this.#ages.delete(oldest)
+    this.#ages.set(key, stopwatch())
+    return true
+  }
+}
+
+const endedRollouts = /* @__PURE__ */ new Recent()
+const failedReports = /* @__PURE__ */ new Recent()
+const sampledUsers = /* @__PURE__ */ new Recent()
+const rejectedValues = /* @__PURE__ */ new Recent()
+
+/** The reports about one configuration in one cluster. */
+export class Reporter {
+  readonly #target: ConfigTarget
+  readonly #cluster: bigint
+
+  constructor(target: ConfigTarget, cluster: bigint) {
+    this.#target = target
+    this.#cluster = cluster
+  }
+
+  /** Whether any reader in this isolate has seen the rollout end. */
+  hasEnded(id: bigint): boolean {
+    return endedRollouts.has(this.#keyOf(id))
+  }
+
+  /** Remembers which rollout has ended last, if `entries` name one. */
+  noteEnd(entries: Values['entries']): void {
+    const last = entries.get(`${ROLLOUT_KEYS}last`)
+    const { id } = Object(last && parse('', last.value).value)
+    if (Number.isSafeInteger(id)) endedRollouts.add(this.#keyOf(id))
+  }
+
+  /** Returns whether to report a request of a user who is in the sample. */
+  takeTurn(id: bigint, user: number | ''): boolean {
+    if (failedReports.has(this.#keyOf(id), PAUSE_MS)) return false
+    return sampledUsers.add(this.#keyOf(id, user), USER_INTERVAL_MS)
+  }
+
+  /** Reports stored values that the app's validators reject, unless this isolate already has. */
+  reject(rejected: readonly Rejection[]): void {
+    const prefix = toText(this.#target.space.key(''))
+    const rejections = rejected
+      .slice(0, MAX_REJECTIONS)
+      .filter(({ field, mod_revision }) =>
+        rejectedValues.add(this.#keyOf(mod_revision, prefix + field)),
+      )
+    if (rejections.length > 0) void this.send({ rejections })
+  }
+
+  /** Resolves to whether a running rollout has received the report. It never rejects. */
+  send(report: Report): Promise<boolean> {
+    const { caller, space } = this.#target
+    const key = this.#keyOf(report.id ?? 0n)
+    const request = { ...report, prefix: space.key('') }
+    const sending = caller
+      .call(ReportRollout, request, { timeout: TIMEOUT_MS, isRefresh: true })
+      .then(
+        ({ ended }) => {
+          if (ended) endedRollouts.add(key)
+          return !ended
+        },
+        () => {
+          failedReports.add(key, PAUSE_MS)
+          return false
+        },
+      )
+    waitUntil(sending)
+    return sending
+  }
+
+  #keyOf(id: bigint | number, name: string | number = ''): string {
+    return `${resets}/${this.#cluster}/${id}/${name}`
+  }
+}
+
+/** Describes the first issue for a report. Encoding replaces half of a surrogate pair. */
+export function reasonOf([{ path = [], message = '' } = {}]: readonly Partial<ConfigIssue>[]) {
+  const text = path.length > 1 ? `${path.slice(1).join('.')}: ${message}` : String(message)
+  return toText(toBytes(text.slice(0, MAX_REASON_CHARS)))
+}
