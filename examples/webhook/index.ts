@@ -16,7 +16,7 @@ const MAX_EVENTS_PER_RUN = 40
 /** How often the cursor moves without any change, so that it stays ahead of compaction. */
 const IDLE_SAVE_MS = 3_600_000
 
-/** Leased keys are locks, registrations and rollout candidates, rather than decisions. */
+/** Leased keys are locks and registrations, rather than decisions. */
 function isReported({ key, entry, previous }: Change): boolean {
   return key !== CURSOR && (entry?.lease === 0n || previous?.lease === 0n)
 }
