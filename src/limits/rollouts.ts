@@ -25,3 +25,15 @@ export const MAX_CANDIDATE_KEY_BYTES = 512
  * again.
  */
 export const MAX_COUNTED_ROLLOUTS = 4 * MAX_REPORTS_PER_SECOND
+
+/**
+ * The memory for the counts of one rollout, and their stored size. If exceeded: the member keeps
+ * only totals for the users that it saw first.
+ */
+export const MAX_TALLY_BYTES = 128 * 1024
+
+/**
+ * How long a rollout's stage may be held beyond its bake time. If exceeded: the rollout is aborted.
+ * The last stage can wait for more users until the deadline.
+ */
+export const MAX_ROLLOUT_HOLD_MS = 30 * 60_000

@@ -1,3 +1,4 @@
+export { FIRST_SETTING } from './sampling.ts'
 export { Tally } from './tally.ts'
 export * from './types.ts'
-export { DEFAULTS, decide, FIRST_SETTING } from './verdict.ts'
+export { DEFAULTS, decide } from './verdict.ts'

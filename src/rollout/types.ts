@@ -35,7 +35,14 @@ export interface Position extends Setting {
  * What a report says. `anonymous` is a request without a user ID, and `denied` a report from a
  * reader that may not report. Neither is evidence, and only their number matters.
  */
-export type Outcome = 'started' | 'ok' | 'error' | 'clientError' | 'redirect' | 'anonymous' | 'denied'
+export type Outcome =
+  | 'started'
+  | 'ok'
+  | 'error'
+  | 'clientError'
+  | 'redirect'
+  | 'anonymous'
+  | 'denied'
 
 /** A sampled request sends one report when it starts, and another when it ends. */
 export interface Report {

@@ -1,11 +1,143 @@
-import type { Tally } from './tally.ts'
-import type { Decision, Plan, Position, Setting } from './types.ts'
+/** Decides what a rollout does next. See "The verdict" in docs/internals/rollouts.md. */
+import { MAX_ROLLOUT_HOLD_MS } from '../limits.ts'
+import { count, type Finding, judgeOutcomes, judgeTraffic, percent, quote } from './harm.ts'
+import { afterMeasuring, afterSpike, settingFor } from './sampling.ts'
+import { mean, upperBound } from './statistics.ts'
+import type { Outcomes, Tally } from './tally.ts'
+import type { Decision, Plan, Position } from './types.ts'
 
-export const DEFAULTS = { stages: [1, 10, 50], bakeMs: 300_000, minUsers: 15, durationMs: 86_400_000 }
-export const FIRST_SETTING: Setting = { stage: 0, trialOneIn: 1, controlOneIn: 512 }
+export const DEFAULTS = {
+  stages: [1, 10, 50],
+  bakeMs: 300_000,
+  minUsers: 15,
+  durationMs: 86_400_000,
+}
 
-export function decide(plan: Plan, _position: Position, _tally: Tally, now: number): Decision {
-  return now < plan.deadline
-    ? { kind: 'wait', until: plan.deadline, reason: 'Waiting.' }
-    : { kind: 'abort', reason: 'The deadline has passed.' }
+/** How long a step of stage 0 lasts, unless the bake time is shorter. */
+const MEASURE_MS = 10_000
+/** The control group counts as silent after this long, or half the bake time if that is longer. */
+const SILENCE_MS = 60_000
+/** A promotion needs this many requests per required user, or a loss of half would not show. */
+const REQUESTS_PER_USER = 4
+
+interface Field {
+  readonly name: string
+  readonly outcomes: Outcomes
+}
+
+/** Returns the next action. An empty tally can only raise the sampling of stage 0, or time out. */
+export function decide(plan: Plan, position: Position, tally: Tally, now: number): Decision {
+  const { stage, stepStartedAt } = position
+  const { rejection, firstAt = now } = tally
+  const fields = plan.fields.map((name, i) => ({ name, outcomes: tally.outcomes(i) }))
+  const findings = stage === 0 ? [] : findingsOf(plan, position, tally, fields)
+  const rejected = rejection && `The app rejected the change: ${rejection.text}`
+  if (rejected && rejection.isConfirmed) return { kind: 'abort', reason: rejected }
+  const harm = findings.find(({ kind }) => kind === 'harm')
+  if (harm) return { kind: 'abort', reason: `${harm.text}.` }
+
+  const isFinal = stage >= plan.stages.length
+  const loss = findings.find(({ kind }) => kind === 'loss')
+  const heldUntil = isFinal && !loss ? Infinity : stepStartedAt + plan.bakeMs + MAX_ROLLOUT_HOLD_MS
+  const wait = (reason: string, until = Infinity): Decision => {
+    if (now >= plan.deadline) return { kind: 'abort', reason: `The deadline has passed. ${reason}` }
+    if (now >= heldUntil) return { kind: 'abort', reason: `The stage has timed out. ${reason}` }
+    return { kind: 'wait', until: Math.min(until, heldUntil, plan.deadline), reason }
+  }
+  // This comes before any step, which would forget the finding.
+  const doubt = loss ?? findings[0]
+  if (rejected) return wait(rejected)
+  if (doubt)
+    return wait(`${doubt.text}. ${loss ? 'This blocks the rollout.' : 'It may be chance.'}`)
+
+  const isOver = now >= plan.deadline
+  if (stage === 0) {
+    const measuredAt = stepStartedAt + Math.min(plan.bakeMs, MEASURE_MS)
+    if (now < measuredAt || isOver) return wait('Measuring the traffic.', measuredAt)
+    const setting = afterMeasuring(plan, position, tally, now)
+    return setting ? { kind: 'step', setting } : wait(silence(tally))
+  }
+  if (tally.firstAt === undefined) return wait(silence(tally))
+  const lowered = afterSpike(plan, position, tally, now)
+  if (lowered && !isOver) return { kind: 'step', setting: lowered }
+
+  const bakedAt = firstAt + plan.bakeMs
+  const missing = isFinal ? missingEvidence(plan, tally, fields) : undefined
+  const obstacle = missing ?? missingControl(plan, tally, now)
+  if (now < bakedAt || isOver)
+    return wait(missing ?? 'No harm so far. Waiting for the bake time to pass.', bakedAt)
+  if (obstacle) return wait(obstacle)
+  if (isFinal) return { kind: 'promote', reason: promotion(fields) }
+  return { kind: 'step', setting: settingFor(stage + 1, plan, position, tally, now) }
+}
+
+function findingsOf(
+  plan: Plan,
+  position: Position,
+  tally: Tally,
+  fields: readonly Field[],
+): Finding[] {
+  return [
+    ...fields.flatMap(({ name, outcomes }) => judgeOutcomes(plan, outcomes, name)),
+    ...(fields.length > 1 ? judgeOutcomes(plan, tally.outcomes()) : []),
+    ...judgeTraffic(plan, position, tally.traffic, tally.spanMs),
+  ]
+}
+
+/** Explains why no request counts. */
+function silence({ denied, anonymous }: Tally): string {
+  if (denied > 0)
+    return "Reports are denied. Grant the app's user write permission on `.rollout/report` under the prefix."
+  if (anonymous > 0)
+    return `${count(anonymous, 'request')} had no user ID. Pass one to config.run or to the middleware.`
+  return 'No requests are being reported. Serve them with config.run or the middleware.'
+}
+
+/** Returns what keeps any stage from passing, even if it shows no harm. */
+function missingControl(plan: Plan, tally: Tally, now: number): string | undefined {
+  if (tally.traffic.unfinished.control.users < 2)
+    return `Waiting for requests from 2 users outside the trial.${uncounted(tally)}`
+  if (now - tally.controlAt > Math.max(SILENCE_MS, plan.bakeMs / 2))
+    return 'Requests are no longer being reported. Waiting for the next one.'
+  return undefined
+}
+
+/** Returns what a promotion still needs. */
+function missingEvidence(plan: Plan, tally: Tally, fields: readonly Field[]): string | undefined {
+  const groups = [
+    ['trial', 'in the trial'],
+    ['control', 'outside the trial'],
+  ] as const
+  for (const { name, outcomes } of fields) {
+    for (const [group, where] of groups) {
+      const users = plan.minUsers - outcomes.errors[group].users
+      if (users > 0)
+        return `Waiting for ${count(users, 'more user')} ${where} to read ${quote(name)}.${uncounted(tally)}`
+    }
+    const { trial, control } = outcomes.errors
+    if (!plan.ignore.includes('errors') && Math.min(mean(trial), mean(control)) > 0.5)
+      return `Most requests that read ${quote(name)} fail in both groups, which could hide any harm.`
+  }
+  for (const [group, where] of plan.ignore.includes('traffic') ? [] : groups) {
+    const requests = REQUESTS_PER_USER * plan.minUsers - tally.requests[group]
+    if (requests > 0) return `Waiting for ${count(requests, 'more request')} ${where}.`
+  }
+  return undefined
+}
+
+function uncounted(tally: Tally): string {
+  return tally.denied + tally.anonymous > 0 ? ` ${silence(tally)}` : ''
+}
+
+/** States what the evidence could not exclude, for the field that has the least. */
+function promotion(fields: readonly Field[]): string {
+  const bounds = fields.map(({ name, outcomes: { errors } }) => ({
+    name,
+    users: errors.trial.users,
+    missed: upperBound(errors.trial) - Math.min(mean(errors.trial), mean(errors.control)),
+  }))
+  const [weakest] = bounds.sort((a, b) => b.missed - a.missed)
+  if (!weakest) return 'No sign of harm.'
+  const { name, users, missed } = weakest
+  return `No sign of harm. ${count(users, 'user')} tried ${quote(name)}: harm to ${percent(missed)} could be missed.`
 }
