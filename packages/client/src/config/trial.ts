@@ -91,8 +91,8 @@ async function observe(
   describe: (outcome: Outcome) => Report,
 ): Promise<(outcome: Outcome) => void> {
   const started = reporter.send({ ...request, outcome: 'STARTED' })
-  // The call leaves on the next turn of the event loop, which work that spins would never reach.
-  await pause(0)
+  // The call needs a few turns of the event loop to leave, which work that spins would not allow.
+  await pause(1)
   const age = stopwatch()
   let resolve = (_: Report): void => {}
   const ended = new Promise<Report>((own) => {
