@@ -212,18 +212,15 @@ describe('reports', () => {
     ])
   })
 
-  test('an isolate reports one request per user and second', async () => {
-    const { client, publish, discount, network, ends } = await setUp()
+  test('an isolate reports five requests per user in five seconds', async () => {
+    const { client, publish, discount, ends } = await setUp()
     publish()
-    for (const ms of [0, 900, 0, 100]) {
-      await sleep(ms)
-      await client().config(SHOP).run(CY, Boolean)
+    const counts = []
+    for (const user of [CY, null, BOB, CY, null, CY]) {
+      for (let i = 0; i < 7; i++) await client().config(SHOP).run(user, Boolean)
+      counts.push((await ends()).length)
     }
-    await discount(BOB)
-    await discount(null)
-    await discount(null)
-    expect((await ends()).map(({ trial }) => trial)).toEqual([true, true, false, undefined])
-    expect(network.reports).toEqual([])
+    expect([counts, await discount()]).toEqual([[5, 5, 5, 0, 0, 5], 30])
   })
 
   test('one that hangs does not hold up the request', async () => {
@@ -347,9 +344,8 @@ describe('rejections', () => {
     const config = q.config(withDiscount(hanging))
     const within = (ms: number) => Promise.race([config.run(CY, (v) => v.discount), sleep(ms)])
     expect([await within(2100), await within(50)]).toEqual([10, 10])
-    expect(await ends()).toMatchObject([
-      { rejections: [{ reason: 'the validator has not finished' }] },
-    ])
+    const end = { rejections: [{ reason: 'the validator has not finished' }] }
+    expect(await ends()).toMatchObject([end, end])
     isUp = true
     await sleep(1000)
     expect([await within(50), await within(50)]).toEqual([10, 30])

@@ -69,7 +69,7 @@ export async function setUp() {
   }
   const config = q.config(SHOP, { onError() {} })
   const discount = (user: string | null = CY) => config.run(user, (value) => value.discount)
-  /** Returns the reports since the last call, after which each user can be sampled again. */
+  /** Waits a second, and returns the reports since the last call. */
   const reports = async () => {
     await sleep(1000)
     return network.reports.splice(0)

@@ -16,8 +16,11 @@ import type { ConfigTarget } from './writer.ts'
 
 /** How long an isolate samples no requests after a report has failed, in milliseconds. */
 const PAUSE_MS = 5000
-/** The least time between two sampled requests of one user, in milliseconds. */
-const USER_INTERVAL_MS = 1000
+/**
+ * An isolate reports this many requests of one user in as many seconds. A limit for each second
+ * would always hide the requests that follow a page load.
+ */
+const USER_BURST = 5
 /** Both reports of a request must fit into the 30 seconds that `waitUntil` allows. */
 const TIMEOUT_MS = 9000
 const MAX_REJECTIONS = 16
@@ -75,7 +78,9 @@ export class Reporter {
   /** Returns whether to report a request of a user who is in the sample. */
   takeTurn(id: bigint, user: number | ''): boolean {
     if (failedReports.has(this.#keyOf(id), PAUSE_MS)) return false
-    return sampledUsers.add(this.#keyOf(id, user), USER_INTERVAL_MS)
+    for (let slot = 0; slot < USER_BURST; slot++)
+      if (sampledUsers.add(this.#keyOf(id, `${user}/${slot}`), 1000 * USER_BURST)) return true
+    return false
   }
 
   /** Reports stored values that the app's validators reject, unless this isolate already has. */
@@ -110,7 +115,7 @@ export class Reporter {
     return sending
   }
 
-  #keyOf(id: bigint | number, name: string | number = ''): string {
+  #keyOf(id: bigint | number, name = ''): string {
     return `${resets}/${this.#cluster}/${id}/${name}`
   }
 }
