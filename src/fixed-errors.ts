@@ -159,6 +159,23 @@ export const FIXED = {
     Code.FailedPrecondition,
     'quorate: the rollback would undo a change that is newer than if_unchanged_since: preview it again',
   ],
+  rolloutRunning: [
+    Code.FailedPrecondition,
+    'quorate: a rollout is already running under this prefix: wait for it, or abort it',
+  ],
+  rolloutNotRunning: [Code.FailedPrecondition, 'quorate: this rollout is not running'],
+  rolloutConflict: [
+    Code.FailedPrecondition,
+    'quorate: a field or the schema has changed in the meantime: review the change again',
+  ],
+  tooManyRollouts: [
+    Code.FailedPrecondition,
+    `quorate: a cluster can run ${limits.MAX_ROLLOUTS} rollouts at once, and a user other than root ${limits.MAX_ROLLOUTS_PER_USER}: wait for one, or abort it`,
+  ],
+  reservedKey: [
+    Code.InvalidArgument,
+    'quorate: only the cluster writes keys in a folder named ".rollout": use another key, or start the rollout with a current client',
+  ],
   apiKeyExists: [
     Code.FailedPrecondition,
     'quorate: an API key with this name already exists: revoke it, or choose another name',

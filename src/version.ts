@@ -26,6 +26,9 @@ export const FIRST_RELEASE_BY_FORMAT: ReadonlyMap<number, string> = new Map([
 /** The first cluster format that has API keys. */
 export const API_KEY_FORMAT = 6
 
+/** The first cluster format that has rollouts. */
+export const ROLLOUT_FORMAT = 6
+
 /**
  * The oldest cluster format that this version runs in. A cluster that started in an older one still
  * has rows and log entries from that time, so they remain readable.

@@ -21,12 +21,10 @@ export const EXAMPLES: Readonly<Record<string, Body>> = {
   '/v3/watch': { create_request: { key: b('flags/dark'), start_revision: '1' } },
   '/v3/kv/deleterange': { key: b('lock'), prev_kv: true },
   '/v3/schema': { prefix: b('flags/') },
-  '/v3/rollout/report': { key: b('flags/.rollout/candidate'), create_revision: '2', trial: true },
-  '/v3/rollout/outcomes': { key: b('flags/.rollout/candidate'), create_revision: '2' },
   '/v3/rollout/start': { prefix: b('flags/'), changes: [{ field: 'limit', value: b('200') }] },
   '/v3/rollout/get': { prefix: b('flags/') },
-  '/v3/rollout/observe': { prefix: b('flags/'), id: '12', user: 7, outcome: 'OK' },
-  '/v3/rollout/end': { prefix: b('flags/'), id: '12' },
+  '/v3/rollout/observe': (responses) => ({ ...rolloutOf(responses), step: 1, user: 7, outcome: 'OK' }),
+  '/v3/rollout/end': rolloutOf,
   '/v3/history': { key: b('flags/'), range_end: b('flags0'), limit: '10' },
   '/v3/rollback': { key: b('lock'), revision: '3', dry_run: true },
   '/v3/kv/compaction': { revision: '2' },
@@ -75,4 +73,9 @@ export const EXAMPLES: Readonly<Record<string, Body>> = {
 function leaderOf(responses: Responses): object {
   const { leader } = responses.get('/v3/election/campaign') as unknown as { leader: object }
   return leader
+}
+
+function rolloutOf(responses: Responses): object {
+  const { id } = responses.get('/v3/rollout/start') as unknown as { id: string }
+  return { prefix: b('flags/'), id }
 }

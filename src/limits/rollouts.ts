@@ -1,4 +1,41 @@
-/** Limits on counting the outcomes of guarded rollouts. */
+/** Limits on guarded rollouts. */
+import { KiB } from './units.ts'
+
+/**
+ * The rollouts that a cluster runs at once. If exceeded: `tooManyRollouts`. Test:
+ * `test/worker/service/rollouts.test.ts`
+ */
+export const MAX_ROLLOUTS = 16
+
+/**
+ * The running rollouts of one user without the root role. If exceeded: `tooManyRollouts`. Test:
+ * `test/worker/service/rollouts.test.ts`
+ */
+export const MAX_ROLLOUTS_PER_USER = 4
+
+/**
+ * The fields that a rollout changes. If exceeded: `invalidRollout`. Test:
+ * `test/worker/service/rollouts.test.ts`
+ */
+export const MAX_ROLLOUT_FIELDS = 16
+
+/**
+ * The size of the request that starts a rollout. Every cache refresh of its prefix returns the
+ * values. If exceeded: `invalidRollout`. Test: `test/worker/service/rollouts.test.ts`
+ */
+export const MAX_ROLLOUT_BYTES = 24 * KiB
+
+/**
+ * The stages of a rollout. If exceeded: `invalidRollout`. Test:
+ * `test/worker/service/rollouts.test.ts`
+ */
+export const MAX_ROLLOUT_STAGES = 10
+
+/**
+ * How long a rollout may run. If exceeded: `invalidRollout`. Test:
+ * `test/worker/service/rollouts.test.ts`
+ */
+export const MAX_ROLLOUT_MS = 7 * 86_400_000
 
 /**
  * The reports per second that a member counts, for all rollouts together. If exceeded:
@@ -8,29 +45,16 @@
 export const MAX_REPORTS_PER_SECOND = 250
 
 /**
- * The stages of a rollout, including the first, in which no request is in the trial. If exceeded:
- * `InvalidArgument`. Test: `test/worker/service/rollouts.test.ts`
+ * The rejected stored values that a member remembers. If exceeded: it forgets the oldest one of the
+ * user who has reported the most. Test: `test/worker/service/rollouts.test.ts`
  */
-export const MAX_ROLLOUT_STAGES = 10
-
-/**
- * The length of the key of a rollout's candidate. If exceeded: `InvalidArgument`. Test:
- * `test/worker/service/rollouts.test.ts`
- */
-export const MAX_CANDIDATE_KEY_BYTES = 512
-
-/**
- * The rollouts whose counts a member keeps. It evicts the least recently used, so evicting a
- * running rollout takes this many calls between two polls of its driver. The stage then starts
- * again.
- */
-export const MAX_COUNTED_ROLLOUTS = 4 * MAX_REPORTS_PER_SECOND
+export const MAX_REJECTIONS = 32
 
 /**
  * The memory for the counts of one rollout, and their stored size. If exceeded: the member keeps
  * only totals for the users that it saw first.
  */
-export const MAX_TALLY_BYTES = 128 * 1024
+export const MAX_TALLY_BYTES = 128 * KiB
 
 /**
  * How long a rollout's stage may be held beyond its bake time. If exceeded: the rollout is aborted.

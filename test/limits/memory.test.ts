@@ -24,8 +24,7 @@ const OVERDRAFT = {
   // The entry that is being applied is either a request's own data or a rollback's plan.
   MAX_ROLLBACK_BYTES: Math.max(limits.MAX_REQUEST_BYTES, limits.MAX_ROLLBACK_BYTES),
   REQUEST_WINDOW_ENTRIES: 2 * limits.REQUEST_WINDOW_ENTRIES * storeLimits.REQUEST_ENTRY_BYTES,
-  // The outcomes of rollouts are not charged to the budget: an ID, an array, and four counts a stage.
-  MAX_COUNTED_ROLLOUTS: limits.MAX_COUNTED_ROLLOUTS * (300 + 16 * limits.MAX_ROLLOUT_STAGES),
+  MAX_ROLLOUT_BYTES: limits.MAX_ROLLOUTS * limits.MAX_ROLLOUT_BYTES,
   // A candidate keeps forwarded writes, and a leader queues appends. No member is both. The last
   // term is for all read replicas together.
   MAX_APPEND_BYTES: Math.max(
@@ -69,6 +68,7 @@ const IN_THE_BUDGET: readonly Name[] = [
   'MAX_PAGE_BYTES',
   'MAX_REQUEST_BYTES',
   'MAX_REVISION_MESSAGE_BYTES',
+  'MAX_TALLY_BYTES',
   'MAX_UNCOMMITTED_BYTES',
   'MAX_WATCH_KEY_BYTES',
   'PAGE_BYTES',
@@ -110,7 +110,6 @@ const NOT_HEAP: readonly Name[] = [
   'LONG_RESPONSE_FROM_BYTES',
   'LONG_KEY_BYTES',
   'MAX_ATTACHMENT_BYTES',
-  'MAX_CANDIDATE_KEY_BYTES',
   'MAX_PASSWORD_BYTES',
   'MAX_USER_KEY_BYTES',
   'MAX_SCHEMA_PREFIX_BYTES',

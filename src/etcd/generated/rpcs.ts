@@ -15,8 +15,6 @@ export type RpcName =
   | 'EndRollout'
   | 'GetRollout'
   | 'ReportRollout'
-  | 'ReportOutcome'
-  | 'GetOutcomes'
   | 'Watch'
   | 'LeaseGrant'
   | 'LeaseKeepAlive'
@@ -256,34 +254,6 @@ export const RPCS = {
     request: 'ReportRolloutRequest',
     response: 'ReportRolloutResponse',
     member: quorate.member.Method.REPORT_ROLLOUT,
-    pages: null,
-  },
-  ReportOutcome: {
-    name: 'ReportOutcome',
-    id: 88,
-    grpcPath: '/quoratepb.Revisions/ReportOutcome',
-    paths: [ '/v3/rollout/report' ],
-    requestStream: false,
-    responseStream: false,
-    write: false,
-    blocking: false,
-    request: 'ReportOutcomeRequest',
-    response: 'ReportOutcomeResponse',
-    member: quorate.member.Method.REPORT_OUTCOME,
-    pages: null,
-  },
-  GetOutcomes: {
-    name: 'GetOutcomes',
-    id: 89,
-    grpcPath: '/quoratepb.Revisions/GetOutcomes',
-    paths: [ '/v3/rollout/outcomes' ],
-    requestStream: false,
-    responseStream: false,
-    write: false,
-    blocking: false,
-    request: 'GetOutcomesRequest',
-    response: 'GetOutcomesResponse',
-    member: quorate.member.Method.GET_OUTCOMES,
     pages: null,
   },
   Watch: {

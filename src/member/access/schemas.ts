@@ -180,7 +180,8 @@ function quote(key: Uint8Array): string {
   return JSON.stringify(textOf(key.subarray(0, 2 * MAX_SCHEMA_PREFIX_BYTES)))
 }
 
-function putsOf(op: RequestOp): PutRequest[] {
+/** Returns the puts in all branches. */
+export function putsOf(op: RequestOp): PutRequest[] {
   if (op.kind === 'txn') return [...op.success, ...op.failure].flatMap(putsOf)
   return op.kind === 'put' ? [op] : []
 }

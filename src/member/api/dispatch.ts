@@ -43,7 +43,7 @@ interface DispatcherPorts {
   readonly random: Random
   readonly host: Host
   readonly memory: Memory
-  readonly sql: Pick<Sql, 'rows'>
+  readonly sql: Sql
 }
 
 /** Admits and authorizes each call, and routes it to its handler. */
@@ -88,7 +88,7 @@ export class CallDispatcher {
     this.#leaseCalls = new LeaseCalls(engine, ports, context)
     this.#statusCalls = new StatusCalls(engine, ports, context)
     this.#settleCalls = new SettleCalls(engine, context)
-    this.#rolloutCalls = new RolloutCalls(engine, ports.clock, context)
+    this.#rolloutCalls = new RolloutCalls(engine, ports, context)
     this.#writeResponses = new WriteResponses(
       engine,
       this.#maintenance,

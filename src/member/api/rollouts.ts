@@ -1,83 +1,215 @@
-/**
- * Counts the outcomes of requests during guarded rollouts. The counts are only in memory: losing
- * them delays a rollout, but cannot make it pass. See docs/internals/rollouts.md.
- */
-import { sha256 } from '@noble/hashes/sha2.js'
-import { utf8ToBytes } from '@noble/hashes/utils.js'
-import { EMPTY } from '../../base/bytes.ts'
+/** Handles the calls of guarded rollouts. See docs/internals/rollouts.md. */
+import { ANONYMOUS_PRINCIPAL, AuthResult, type Principal } from '../../auth/index.ts'
+import { EMPTY, textOf } from '../../base/bytes.ts'
 import { FairRateLimit } from '../../base/fair-rate-limit.ts'
-import { hexOf } from '../../base/hex.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { assertNever } from '../../base/invariant.ts'
+import { Errors } from '../../errors.ts'
 import { accountOf } from '../../etcd/call-owner.ts'
-import { decode, encode } from '../../etcd/codec.ts'
+import { decode, encode, type Messages } from '../../etcd/codec.ts'
 import type { MethodOf } from '../../etcd/methods.ts'
-import {
-  MAX_CANDIDATE_KEY_BYTES,
-  MAX_COUNTED_ROLLOUTS,
-  MAX_REPORTS_PER_SECOND,
-  MAX_ROLLOUT_STAGES,
-} from '../../limits.ts'
-import type { Clock } from '../../ports.ts'
+import { MAX_REPORTS_PER_SECOND, MAX_ROLLOUT_BYTES, MAX_ROLLOUT_FIELDS } from '../../limits.ts'
+import { rangeRequest } from '../../mvcc/index.ts'
+import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
+import type { Outcome } from '../../rollout/index.ts'
+import { throwIfDenied } from '../access/access.ts'
+import { prefixEnd, startsWith } from '../access/schema-listing.ts'
+import {
+  keyOf,
+  type RolloutResult,
+  type Running,
+  resultKeyOf,
+  summaryOf,
+} from '../apply/running-rollout.ts'
 import type { Engine } from '../engine/engine.ts'
-import type { Reply } from '../turn/reply.ts'
-import type { IncomingCall } from './call-meter.ts'
+import { type Reply, replyOnError } from '../turn/reply.ts'
+import type { IncomingCall as Call } from './call-meter.ts'
 import type { HandlerContext } from './context.ts'
+import { MAX_REASON_LENGTH, Rejections } from './rejections.ts'
+import { prepareStart, requireMessage, requirePrefix } from './rollout-options.ts'
 
-/** The counts of one stage, in the order in which they are stored. */
-const COUNTS = ['controlSuccesses', 'controlFailures', 'trialSuccesses', 'trialFailures'] as const
+const { Method, RolloutStep } = quorate.member
+const { Action } = RolloutStep
+
+/** Indexed by ReportRolloutRequest.Outcome. */
+const OUTCOMES: readonly Outcome[] = [
+  'started',
+  'ok',
+  'error',
+  'clientError',
+  'redirect',
+  'anonymous',
+]
+/** Indexed by Rollout.State. */
+const STATES = ['running', 'promoted', 'aborted']
+
+type Rollout = Messages['Rollout']
 
 export class RolloutCalls {
   readonly #engine: Engine
   readonly #context: HandlerContext
   readonly #rateLimit: FairRateLimit
-  /** The counts of each stage, by rollout. The most recently used comes last. */
-  readonly #rollouts = new Map<bigint, Uint32Array>()
+  readonly #rejections: Rejections
 
-  constructor(engine: Engine, clock: Clock, context: HandlerContext) {
+  constructor(engine: Engine, ports: Pick<Ports, 'clock' | 'sql'>, context: HandlerContext) {
     this.#engine = engine
     this.#context = context
-    this.#rateLimit = new FairRateLimit(clock, MAX_REPORTS_PER_SECOND)
+    this.#rateLimit = new FairRateLimit(ports.clock, MAX_REPORTS_PER_SECOND)
+    this.#rejections = new Rejections(engine, ports.sql)
   }
 
-  handle(call: IncomingCall, method: MethodOf<'rollout'>, body: Uint8Array, reply: Reply): void {
-    // Both requests start with the same fields.
-    const { key, createRevision, stage, trial, failed } = decode('ReportOutcomeRequest', body)
-    this.#engine.access.requireRange(call, key, EMPTY)
-    if (key.length > MAX_CANDIDATE_KEY_BYTES || stage >= MAX_ROLLOUT_STAGES)
-      throw new EtcdError(
-        Code.InvalidArgument,
-        `quorate: a rollout can have up to ${MAX_ROLLOUT_STAGES} stages, and its key up to ${MAX_CANDIDATE_KEY_BYTES} bytes`,
-      )
-    // A digest has a fixed size, however long the key is. A bigint stores it in the least memory.
-    const digest = sha256
-      .create()
-      .update(key)
-      .update(utf8ToBytes(` ${createRevision}`))
-      .digest()
-    const id = BigInt(`0x${hexOf(digest)}`)
-    let counts = this.#rollouts.get(id)
-    if (method === quorate.member.Method.GET_OUTCOMES) {
-      const response = { header: this.#context.header(), stages: stagesOf(counts ?? []) }
-      reply({ body: encode('GetOutcomesResponse', response) })
-    } else {
-      if (!this.#rateLimit.tryTake(accountOf(call).principal)) throw Errors.tooManyRequests()
-      counts ??= new Uint32Array(MAX_ROLLOUT_STAGES * COUNTS.length)
-      const index = stage * COUNTS.length + (trial ? 2 : 0) + (failed ? 1 : 0)
-      counts[index] = (counts[index] ?? 0) + 1
-      reply({})
+  handle(call: Call, method: MethodOf<'rollout'>, body: Uint8Array, reply: Reply): void {
+    if (method === Method.START_ROLLOUT)
+      this.#context.write(call, method, prepareStart(body), reply)
+    else if (method === Method.END_ROLLOUT) this.#end(call, body, reply)
+    else if (method === Method.GET_ROLLOUT) this.#get(call, body, reply)
+    else if (method === Method.REPORT_ROLLOUT)
+      this.#whenFresh(reply, () => reply({ body: this.#report(call, body) }))
+    else assertNever(method)
+  }
+
+  /** A member that is cut off must not keep reports from one that can act on them. */
+  #whenFresh(reply: Reply, serve: () => void): void {
+    this.#engine.freshness.whenKnown((isFresh) =>
+      replyOnError(reply, () => {
+        if (!isFresh) throw Errors.catchingUp()
+        this.#context.requireState()
+        serve()
+      }),
+    )
+  }
+
+  #end(call: Call, body: Uint8Array, reply: Reply): void {
+    const { rollouts, rolloutDriver, access } = this.#engine
+    const { prefix, id, promote, message } = decode('EndRolloutRequest', body)
+    requirePrefix(prefix)
+    requireMessage(message)
+    const write = (): void => {
+      this.#requireReader(call, prefix)
+      const rollout = rollouts.find(prefix, Number(id))
+      const user = access.userName(call)
+      const missing = promote && rollout && rolloutDriver.hasReports(rollout)
+      const reason = [
+        `${promote ? 'Promoted' : 'Aborted'} by ${user || 'hand'}`,
+        message === '' ? '.' : `: ${message.replace(/\.$/, '')}.`,
+        missing ? ` Its state was: ${rolloutDriver.status(rollout).reason}` : '',
+      ].join('')
+      const step = { action: promote ? Action.PROMOTE : Action.ABORT, reason }
+      const entry = rollout
+        ? rolloutDriver.encodeStep(rollout, step)
+        : RolloutStep.encode({ prefix, id: Math.max(0, Number(id)), ...step }).finish()
+      this.#context.write(call, Method.STEP_ROLLOUT, entry, reply)
     }
-    this.#rollouts.delete(id)
-    if (counts) this.#rollouts.set(id, counts)
-    const [oldest = 0n] = this.#rollouts.keys()
-    if (this.#rollouts.size > MAX_COUNTED_ROLLOUTS) this.#rollouts.delete(oldest)
+    // The entry has the current figures, and names the current schema.
+    this.#context.read(call, true, reply, write)
   }
-}
 
-/** Returns the outcomes of each stage, up to the last one that has any. */
-function stagesOf([...counts]: Iterable<number>) {
-  const length = Math.ceil((counts.findLastIndex(Boolean) + 1) / COUNTS.length)
-  return Array.from({ length }, (_, stage) =>
-    Object.fromEntries(COUNTS.map((name, i) => [name, counts[stage * COUNTS.length + i]])),
-  )
+  #get(call: Call, body: Uint8Array, reply: Reply): void {
+    const { prefix, serializable } = decode('GetRolloutRequest', body)
+    requirePrefix(prefix)
+    const serve = (): void => {
+      const { rollouts } = this.#engine
+      const principal = this.#requireReader(call, prefix)
+      const mayRead = ({ field }: { readonly field: string }): boolean =>
+        this.#mayRead(principal, keyOf(prefix, field), EMPTY)
+      const running = rollouts.find(prefix)
+      const rollout = running ? this.#describe(running) : this.#last(prefix)
+      const hidden = { changes: [], summary: '', message: '', reason: '' }
+      const response = {
+        header: this.#context.header(),
+        rollout: rollout && (rollout.changes.every(mayRead) ? rollout : { ...rollout, ...hidden }),
+        rejections: this.#rejections.list(prefix).filter(mayRead),
+      }
+      reply({ body: encode('GetRolloutResponse', response) })
+    }
+    if (serializable) this.#whenFresh(reply, serve)
+    else this.#context.read(call, true, reply, serve)
+  }
+
+  #describe(rollout: Running): Rollout {
+    const { id, start, user, startedAt, plan, percent } = rollout
+    const { changes, message, stages } = start
+    return {
+      ...{ id: BigInt(id), state: 0, changes, summary: summaryOf(start), user, message },
+      ...{ startedAt: BigInt(startedAt), deadline: BigInt(plan.deadline), stages, percent },
+      ...this.#engine.rolloutDriver.status(rollout),
+      revision: 0n,
+    }
+  }
+
+  /** Returns null if there is no result. A restore or an older release can leave any value there. */
+  #last(prefix: Uint8Array): Rollout | null {
+    const job = this.#engine.store.read(rangeRequest({ key: resultKeyOf(prefix) }))
+    const stored = job.step(Infinity, Infinity)?.kvs[0]
+    if (stored === undefined || stored.value.length > 2 * MAX_ROLLOUT_BYTES) return null
+    try {
+      const { state, fields, ...rest } = JSON.parse(textOf(stored.value)) as RolloutResult
+      if (STATES.indexOf(state) < 1 || fields.length > MAX_ROLLOUT_FIELDS) return null
+      const changes = fields.map((field) => ({ field }))
+      const rollout = {
+        ...rest,
+        state: STATES.indexOf(state),
+        changes,
+        revision: stored.modRevision,
+      }
+      return decode('Rollout', encode('Rollout', rollout))
+    } catch {
+      return null
+    }
+  }
+
+  #report(call: Call, body: Uint8Array): Uint8Array {
+    const { access, store, rollouts, rolloutDriver } = this.#engine
+    if (body.length > MAX_ROLLOUT_BYTES) throw Errors.requestTooLarge()
+    const request = decode('ReportRolloutRequest', body)
+    const { prefix, trial: isTrial } = request
+    requirePrefix(prefix)
+    const id = Number(request.id)
+    const rollout = rollouts.find(prefix, id)
+    const report = {
+      ...{ user: request.user % 2 ** 32, isTrial, fieldsRead: request.fieldsRead % 2 ** 32 },
+      durationMs: Math.min(request.durationMs, 2 ** 31),
+    }
+    const principal = access.identify(call) ?? ANONYMOUS_PRINCIPAL
+    const permission = store.auth.checkRange(
+      principal,
+      keyOf(prefix, '.rollout/report'),
+      EMPTY,
+      'write',
+    )
+    // One denied reader is enough to explain why a rollout has no reports.
+    if (permission !== AuthResult.Ok && rollout && !rolloutDriver.hasReports(rollout)) {
+      const first = prefix.length > 0 ? prefix : Uint8Array.of(0)
+      if (this.#mayRead(principal, first, prefixEnd(prefix)))
+        rolloutDriver.add(rollout, { ...report, outcome: 'denied' })
+    }
+    throwIfDenied(permission)
+    const account = accountOf(call).principal
+    if (!this.#rateLimit.tryTake(account)) throw Errors.tooManyRequests()
+    const rejections = request.rejections.slice(0, MAX_ROLLOUT_FIELDS)
+    if (id === 0)
+      for (const rejection of rejections) this.#rejections.add(prefix, rejection, account)
+    const outcome = OUTCOMES[request.outcome]
+    if (rollout?.step === request.step && outcome !== undefined) {
+      const [first] = rejections
+      const rejection = first && `${first.field}: ${first.reason}`.slice(0, MAX_REASON_LENGTH)
+      if (!rolloutDriver.add(rollout, { ...report, outcome, rejection }))
+        throw Errors.tooManyRequests()
+    }
+    const ended = id > 0 && id <= store.appliedIndex && rollout === undefined
+    return encode('ReportRolloutResponse', { ended })
+  }
+
+  /** Returns the caller. Throws unless it may read some key under the prefix. */
+  #requireReader(call: Call, prefix: Uint8Array): Principal {
+    const { access, store } = this.#engine
+    const principal = access.identify(call) ?? ANONYMOUS_PRINCIPAL
+    const first = store.auth.firstReadable(principal.user, prefix)
+    if (first === null || !startsWith(first, prefix)) throw Errors.permissionDenied()
+    return principal
+  }
+
+  #mayRead(principal: Principal, key: Uint8Array, rangeEnd: Uint8Array): boolean {
+    return this.#engine.store.auth.checkRange(principal, key, rangeEnd, 'read') === AuthResult.Ok
+  }
 }

@@ -9,11 +9,17 @@ import type { Clock } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { logIndex, type RequestId } from '../../types.ts'
-import { API_KEY_FORMAT } from '../../version.ts'
+import { API_KEY_FORMAT, ROLLOUT_FORMAT } from '../../version.ts'
 import { permitsRequest } from '../access/permissions.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
-import { decodeWrite, type EntryRequest, isStateRequest } from '../storage/log-entry.ts'
+import {
+  decodeWrite,
+  type EntryRequest,
+  isRolloutRequest,
+  isStateRequest,
+  type RolloutRequest,
+} from '../storage/log-entry.ts'
 import { requireRequestId } from '../turn/ids.ts'
 import { errorResponse, type Reply, replyOnError } from '../turn/reply.ts'
 import { rateLimitedResponse } from './admission.ts'
@@ -27,6 +33,8 @@ type Call = IncomingCall
 const FIRST_FORMATS: Readonly<Partial<Record<quorate.member.Method, number>>> = {
   [Method.API_KEY_CREATE]: API_KEY_FORMAT,
   [Method.API_KEY_REVOKE]: API_KEY_FORMAT,
+  [Method.START_ROLLOUT]: ROLLOUT_FORMAT,
+  [Method.STEP_ROLLOUT]: ROLLOUT_FORMAT,
 }
 
 /** The steps that have been completed for a write. */
@@ -72,6 +80,8 @@ export class WriteCalls {
     const isDuplicate = recent !== null || engine.writes.get(id) !== undefined
     const owner = accountOf(call)
     let rejection = denial ?? checkFormat(engine, method)
+    if (rejection === null && !isDuplicate && isRolloutRequest(request))
+      rejection = checkRollout(engine, request, owner.principal, principal)
     if (rejection === null && !isDuplicate && !isStateRequest(request)) {
       const shape = shapeOf(request)
       if (shape.limited.length > 0 && scannedRows === undefined) {
@@ -81,6 +91,7 @@ export class WriteCalls {
         return
       }
       if (!mayPutKeys(engine, principal, shape)) rejection = Errors.keyTooLong()
+      else if (shape.putsRolloutKey) rejection = Errors.reservedKey()
       else if ((scannedRows ?? 0) > MAX_SCAN_ROWS) rejection = Errors.scanTooLarge()
       else rejection = engine.schemas.checkWrite(request, owner.principal, principal)
     }
@@ -203,6 +214,17 @@ function checkPermission(
   return permission === AuthResult.Ok
     ? quota.alarmError(id, request)
     : resultToError(flags.checkAlarms(request) ?? permission)
+}
+
+/** Returns the error that applying a rollout's entry now would produce, or that its schema does. */
+function checkRollout(
+  { rollouts, schemas }: Engine,
+  request: RolloutRequest,
+  account: string,
+  principal: Principal | null,
+): EtcdError | null {
+  const result = rollouts.check(request, principal ?? ANONYMOUS_PRINCIPAL)
+  return resultToError(result) ?? schemas.checkPuts(rollouts.putsOf(request), account)
 }
 
 /** Returns an error if the cluster's format has no log entry for the method. */

@@ -14,11 +14,13 @@ import { AuthResult } from '../../auth/index.ts'
 import { invariant } from '../../base/invariant.ts'
 import { APPLY_BATCH_ENTRIES, APPLY_SLICE_ROWS } from '../../limits.ts'
 import {
+  type ApplyOutcome,
   type Batch,
   type RecentEntry,
   Result,
   resultToError,
   type Store,
+  type WriteRequest,
 } from '../../mvcc/index.ts'
 import { type ConfChange, decodeConfChange, type Entry, EntryType } from '../../raft/index.ts'
 import { higher, type LogIndex, logIndex, preceding, type RequestId } from '../../types.ts'
@@ -27,8 +29,10 @@ import { changeFromEntry } from '../storage/conf-entry.ts'
 import {
   decodeEntry,
   decodeLeaseChange,
+  isRolloutRequest,
   isStateRequest,
   type LoggedRequest,
+  type RolloutRequest,
 } from '../storage/log-entry.ts'
 import type { SqlLog } from '../storage/sql-log.ts'
 import type { BusyReason, WakeReason } from '../turn/awake-reason.ts'
@@ -36,6 +40,7 @@ import type { Applied } from './applied.ts'
 import { Backlog, type LoggedLeaseChange } from './backlog.ts'
 import type { Clusters } from './cluster-list.ts'
 import type { Flags } from './flags.ts'
+import type { End, Rollouts } from './rollouts.ts'
 import type { SafeMode } from './safe-mode.ts'
 
 /**
@@ -49,11 +54,18 @@ type ApplyConfChange = (
   before: RecentEntry | null,
 ) => number
 
+/** The replicated state outside the store. */
+interface SharedState {
+  readonly flags: Flags
+  readonly clusters: Clusters
+  readonly rollouts: Rollouts
+}
+
 /** Queues committed entries and applies them to the state machine in batches. */
 export class Applier {
   readonly #store: Store
   readonly #confChange: ApplyConfChange
-  readonly #state: { readonly flags: Flags; readonly clusters: Clusters }
+  readonly #state: SharedState
   readonly #safeMode: SafeMode
   readonly #backlog: Backlog
   /** The index of the last entry that was queued or applied. */
@@ -70,12 +82,7 @@ export class Applier {
 
   constructor(
     store: Store,
-    state: {
-      readonly flags: Flags
-      readonly clusters: Clusters
-      readonly log: Pick<SqlLog, 'entry'>
-      readonly safeMode: SafeMode
-    },
+    state: SharedState & { readonly log: Pick<SqlLog, 'entry'>; readonly safeMode: SafeMode },
     confChange: ApplyConfChange,
   ) {
     this.#store = store
@@ -248,6 +255,7 @@ export class Applier {
       batch.skip(index, null)
       return { kind: 'tooLate', index, id }
     }
+    if (isRolloutRequest(request)) return this.#applyRollout(batch, index, logged, request)
     if (isStateRequest(request)) {
       const result = request.kind === 'clusters' ? clusters.apply(request) : flags.apply(request)
       batch.skip(index, id, result)
@@ -269,19 +277,54 @@ export class Applier {
     const permission = isContinuation
       ? AuthResult.Ok
       : permitsRequest(this.#store, principal, request)
+    const outcome = this.#write(batch, index, logged, request, permission)
+    return outcome && { kind: 'write', index, id, request, user: principal.user, outcome }
+  }
+
+  /** Returns null if the entry continues. Nothing that it depends on changes in the meantime. */
+  #applyRollout(
+    batch: Batch,
+    index: LogIndex,
+    logged: LoggedRequest,
+    request: RolloutRequest,
+  ): Applied | null {
+    const { id, principal, stamp } = logged
+    const time = stamp?.time ?? 0
+    const end = this.#state.rollouts.apply(request, { index, principal, time })
+    if (typeof end === 'number') {
+      batch.skip(index, end === AuthResult.OldRevision ? null : id, end)
+      return { kind: 'state', index, id, request, result: end }
+    }
+    const entry = { ...logged, stamp: { time, user: end.user } }
+    const outcome = this.#write(batch, index, entry, end.write, AuthResult.Ok, end)
+    return outcome && { kind: 'state', index, id, request, result: Result.Ok }
+  }
+
+  /** Applies a write, and ends the rollouts that it overrides. Returns null if it continues. */
+  #write(
+    batch: Batch,
+    index: LogIndex,
+    logged: LoggedRequest,
+    request: WriteRequest,
+    permission: AuthResult,
+    end: End | null = null,
+  ): ApplyOutcome | null {
+    const { id, stamp } = logged
+    const ends = this.#state.rollouts.endsOf(request, stamp?.user ?? '', end)
     // Overrunning the batch is cheaper than splitting a small transaction.
     const rows = Math.max(this.#rows, APPLY_SLICE_ROWS / 2)
     // A stale auth revision is not recorded under the request ID, so that a retry can succeed.
     const step =
       permission === AuthResult.Ok
-        ? batch.write(index, id, request, rows, this.#finishes.has(index), logged.stamp)
+        ? batch.write(index, id, request, rows, this.#finishes.has(index), stamp, ends?.results)
         : batch.reject(index, permission === AuthResult.OldRevision ? null : id, permission)
     this.#isAwaitingFinish = !step.done && step.held
     this.#current = step.done ? null : { ...logged, index }
     if (!step.done) return null
     this.#rows -= 1 + step.rows
     this.#finishes.delete(index)
-    return { kind: 'write', index, id, request, user: principal.user, outcome: step.outcome }
+    if (step.outcome.error === null) ends?.finish(step.outcome.branches)
+    return step.outcome
   }
 }
 

@@ -46,6 +46,7 @@ export interface SharedState {
   readonly flags: quorate.member.IFlags
   /** Null if no other cluster was ever created, or if this cluster does not store the list. */
   readonly clusters: quorate.member.IClusters | null
+  readonly rollouts: Uint8Array[]
 }
 
 export interface SenderOwner {
@@ -110,7 +111,7 @@ export class SnapshotSender {
       state: null,
       message: m,
       membership: null,
-      shared: { flags: {}, clusters: null },
+      shared: { flags: {}, clusters: null, rollouts: [] },
       failures: 0,
     }
     this.#transfers.set(m.to, transfer)
@@ -185,7 +186,7 @@ export class SnapshotSender {
       return
     }
     if (transfer.state === null) {
-      const { meta, membership, flags, clusters } = this.#owner.meta()
+      const { meta, membership, ...shared } = this.#owner.meta()
       const from = progress.empty
         ? null
         : {
@@ -195,7 +196,7 @@ export class SnapshotSender {
       transfer.state = this.#store.beginExport(from, this.#clock.now() + EXPORT_PIN_MS)
       transfer.message = { ...transfer.raft, snapshot: meta }
       transfer.membership = membership
-      transfer.shared = { flags, clusters }
+      transfer.shared = shared
       this.#send(transfer, this.#envelope(transfer))
       return
     }
@@ -295,6 +296,7 @@ export class SnapshotReceiver {
           {
             flags: step.flags ?? {},
             clusters: step.clusters ?? null,
+            rollouts: step.rollouts ?? [],
           },
         )
         return { done: true }

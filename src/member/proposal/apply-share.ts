@@ -28,7 +28,7 @@ import {
 } from '../../mvcc/index.ts'
 import type { Owner, Ports, Reservation } from '../../ports.ts'
 import type { LogIndex, RequestId } from '../../types.ts'
-import { decodeEntry, isStateRequest } from '../storage/log-entry.ts'
+import { decodeEntry, isRolloutRequest, isStateRequest } from '../storage/log-entry.ts'
 import type { Jobs } from '../turn/jobs.ts'
 import type { ProposedEntry } from './pending-writes.ts'
 
@@ -36,8 +36,10 @@ import type { ProposedEntry } from './pending-writes.ts'
 const WAITING_BYTES = 512
 /** If an entry is not proposed again within this many ticks, its caller has stopped waiting. */
 const ABANDONED_TICKS = 2 * REPROPOSE_TICKS
-/** Expiries have their own account, so that they do not wait for anonymous callers. */
+/** Expiries and rollout steps have their own account, and do not wait for anonymous callers. */
 const EXPIRY_OWNER: Owner = { ...MEMBERS_OWNER, principal: 'expiry' }
+/** The entries of a rollout are bounded, so they count as small writes. */
+const NO_WRITE = { kind: 'txn', compare: [], success: [], failure: [] } as const
 
 export interface ApplyShareHost {
   readonly identity: { readonly clusterName: string }
@@ -137,6 +139,11 @@ export class ApplyShare {
 
   /** Returns null if the entry does not change the store. */
   #describe({ id, principal, request }: NonNullable<ProposedEntry['write']>): Write | null {
+    if (isRolloutRequest(request)) {
+      const isOwn = request.kind === 'stepRollout' && request.step.step > 0
+      const owner = isOwn ? EXPIRY_OWNER : this.#ownerOf(principal?.user ?? '')
+      return { id, owner, shape: shapeOf(NO_WRITE) }
+    }
     if (isStateRequest(request)) return null
     const isExpiry = request.kind === 'leaseRevoke' && request.granted !== undefined
     const owner = isExpiry ? EXPIRY_OWNER : this.#ownerOf(principal?.user ?? '')

@@ -9,7 +9,7 @@ import { invariant } from '../../base/invariant.ts'
 import type { ListChange } from '../../cluster/list.ts'
 import { decodeListChange } from '../../cluster/list-wire.ts'
 import { decodeAuthOp } from '../../etcd/auth.ts'
-import { decode } from '../../etcd/codec.ts'
+import { decode, type Messages } from '../../etcd/codec.ts'
 import {
   decodeCompaction,
   decodeDeleteRange,
@@ -39,6 +39,7 @@ import {
   memberId,
   type RequestId,
 } from '../../types.ts'
+import { ROLLOUT_FORMAT } from '../../version.ts'
 
 const Method = quorate.member.Method
 type Method = quorate.member.Method
@@ -66,8 +67,17 @@ export interface ListRequest {
   readonly change: ListChange
 }
 
-/** A request that changes replicated state outside the store. */
-export type StateRequest = FlagsRequest | ListRequest
+/** A change to the state in apply/rollouts.ts. */
+export type RolloutRequest =
+  | {
+      readonly kind: 'startRollout'
+      readonly body: Uint8Array
+      readonly start: Messages['StartRolloutRequest']
+    }
+  | { readonly kind: 'stepRollout'; readonly step: quorate.member.RolloutStep }
+
+/** A request that changes replicated state outside the store. A rollout's end changes both. */
+export type StateRequest = FlagsRequest | ListRequest | RolloutRequest
 
 /** Any request in the log. It changes the store, the cluster's flags or the cluster list. */
 export type EntryRequest = WriteRequest | StateRequest
@@ -84,10 +94,16 @@ const STATE_KINDS: Readonly<Record<StateRequest['kind'], true>> = {
   expireRemoval: true,
   confirmRemoval: true,
   clusters: true,
+  startRollout: true,
+  stepRollout: true,
 }
 
 export function isStateRequest(request: EntryRequest): request is StateRequest {
   return request.kind in STATE_KINDS
+}
+
+export function isRolloutRequest(request: EntryRequest): request is RolloutRequest {
+  return request.kind === 'startRollout' || request.kind === 'stepRollout'
 }
 
 /** A request to be proposed. */
@@ -169,6 +185,12 @@ export function encodeEntry(p: Proposal, { retry, since }: RetryInfo, format: nu
     case Method.CLUSTER_CHANGE:
       wire.clusters = p.body
       break
+    case Method.START_ROLLOUT:
+      wire.startRollout = p.body
+      break
+    case Method.STEP_ROLLOUT:
+      wire.stepRollout = p.body
+      break
     case Method.SET_CACHE_LIFETIME:
     case Method.SHORTEN_SETTLE_WAIT:
     case Method.EXPIRE_REMOVAL:
@@ -218,8 +240,14 @@ function decodeRequest(e: quorate.member.LogEntry): EntryRequest {
       return decodeDeleteRange(e.deleteRange ?? EMPTY)
     case 'txn':
       return decodeTxn(e.txn ?? EMPTY)
-    case 'rollback':
-      return decodeRollback(e.rollback ?? EMPTY)
+    case 'rollback': {
+      const request = decodeRollback(e.rollback ?? EMPTY)
+      return e.version < ROLLOUT_FORMAT ? { ...request, predatesRollouts: true } : request
+    }
+    case 'startRollout':
+      return decodeWrite(Method.START_ROLLOUT, e.startRollout ?? EMPTY)
+    case 'stepRollout':
+      return decodeWrite(Method.STEP_ROLLOUT, e.stepRollout ?? EMPTY)
     case 'compaction':
       return decodeCompaction(e.compaction ?? EMPTY)
     case 'leaseGrant':
@@ -276,6 +304,10 @@ export function decodeIfWrite(method: Method, body: Uint8Array): EntryRequest | 
       return decodeDowngrade(body)
     case Method.CLUSTER_CHANGE:
       return { kind: 'clusters', change: decodeListChange(body) }
+    case Method.START_ROLLOUT:
+      return { kind: 'startRollout', body, start: decode('StartRolloutRequest', body) }
+    case Method.STEP_ROLLOUT:
+      return { kind: 'stepRollout', step: decodeMessage(quorate.member.RolloutStep, body) }
     case Method.SET_CACHE_LIFETIME:
       return { kind: 'setCacheLifetime', lifetimeMs: decodeSetCacheLifetime(body) }
     case Method.SHORTEN_SETTLE_WAIT: {

@@ -51,3 +51,17 @@ export function inSpan(key: Uint8Array, span: Span): boolean {
     compareBytes(key, span.start) >= 0 && (span.end === null || compareBytes(key, span.end) < 0)
   )
 }
+
+const SLASH = 0x2f
+const ROLLOUT_FOLDER = new TextEncoder().encode('.rollout/')
+
+/** Returns the rest of a key that is directly in a folder named `.rollout`, and otherwise null. */
+export function rolloutKeyName(key: Uint8Array): string | null {
+  const end = key.lastIndexOf(SLASH) + 1
+  const start = end - ROLLOUT_FOLDER.length
+  const isInFolder =
+    start >= 0 &&
+    (start === 0 || key[start - 1] === SLASH) &&
+    ROLLOUT_FOLDER.every((byte, i) => key[start + i] === byte)
+  return isInFolder ? byteString(key.subarray(end)) : null
+}

@@ -12,6 +12,10 @@ export const Result = {
   FutureRevision: 6,
   RollbackTooLarge: 7,
   RollbackConflict: 8,
+  RolloutRunning: 9,
+  RolloutNotRunning: 10,
+  RolloutConflict: 11,
+  TooManyRollouts: 12,
   NoSpace: 20,
   Corrupt: 21,
   // 100 to 199 are reserved for auth (src/auth/results.ts).
@@ -39,6 +43,14 @@ export function resultToError(result: number): EtcdError | null {
       return Errors.rollbackTooLarge()
     case Result.RollbackConflict:
       return Errors.rollbackConflict()
+    case Result.RolloutRunning:
+      return Errors.rolloutRunning()
+    case Result.RolloutNotRunning:
+      return Errors.rolloutNotRunning()
+    case Result.RolloutConflict:
+      return Errors.rolloutConflict()
+    case Result.TooManyRollouts:
+      return Errors.tooManyRollouts()
     case Result.NoSpace:
       return Errors.noSpace()
     case Result.Corrupt:

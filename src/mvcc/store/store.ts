@@ -13,7 +13,13 @@ import {
 } from '../../lease/index.ts'
 import { REQUEST_WINDOW_ENTRIES, TWO_STATES_BYTES } from '../../limits.ts'
 import type { Sql } from '../../ports.ts'
-import type { LeaseId, LogIndex, RequestId, Revision } from '../../types.ts'
+import {
+  type LeaseId,
+  type LogIndex,
+  type RequestId,
+  type Revision,
+  revision,
+} from '../../types.ts'
 import { compactSlice } from '../compaction/compact.ts'
 import { LONG_CHANGES } from '../model/limits.ts'
 import type { VersionRef } from '../model/older-versions.ts'
@@ -220,6 +226,13 @@ export class Store {
       const empty = { kind: 'range', kvs: [], more: false, next: null } as const
       return { ...empty, count: copy.count, headerRevision: header, unchanged: true }
     })
+  }
+
+  /** Returns the revision of a key's last put, or 0 if it is absent. It ignores a partial entry. */
+  modRevision(key: Uint8Array): Revision {
+    const { versions, revision: current } = this.#state
+    const version = versions.at(key, afterRevision(current), false)
+    return version === null || version.version === 0 ? revision(0) : version.rev
   }
 
   /** Returns false if a range is certainly empty. Unlike a scan, this does not flush. */

@@ -6,7 +6,7 @@ import { compareBytes, EMPTY } from '../../base/bytes.ts'
 import { listKeys } from '../../lease/index.ts'
 import { MAX_ROLLBACK_KEYS, MAX_SCAN_ROWS, SLICE_ROWS } from '../../limits.ts'
 import { type LeaseId, type Revision, revision } from '../../types.ts'
-import { type Span, spanOf } from '../model/keys.ts'
+import { rolloutKeyName, type Span, spanOf } from '../model/keys.ts'
 import { QUERY_ROWS, SCAN_PAGE_ROWS } from '../model/limits.ts'
 import {
   CompareTarget,
@@ -38,6 +38,8 @@ export interface WriteShape {
   operations: number
   /** The length of the longest key that the write may put, in bytes. */
   longestKey: number
+  /** Whether one of those keys is in a folder named `.rollout`. */
+  putsRolloutKey: boolean
   /** How many rows the write may add to a later scan. */
   addedRows: number
   /** The keys of those rows. */
@@ -61,6 +63,7 @@ export function shapeOf(request: WriteRequest): WriteShape {
   const shape: WriteShape = {
     operations: 0,
     longestKey: 0,
+    putsRolloutKey: false,
     addedRows: 0,
     addedKeys: new KeyBounds(),
     limited: [],
@@ -96,6 +99,7 @@ function addToShape(shape: WriteShape, op: WriteRequest | RequestOp): void {
   switch (op.kind) {
     case 'put':
       shape.longestKey = Math.max(shape.longestKey, op.key.length)
+      shape.putsRolloutKey ||= rolloutKeyName(op.key) !== null
       shape.addedRows += 1 + (op.key.length + op.value.length) / BYTES_PER_ROW
       shape.addedKeys.add(op.key)
       if (op.ignoreValue) limited.push({ kind: 'values', span: spanOf(op.key, EMPTY) })

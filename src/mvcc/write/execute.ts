@@ -33,6 +33,12 @@ export type KeyRequest =
   | RollbackRequest
   | LeaseRevokeRequest
 
+/**
+ * Returns the puts to add to the revision of a write that has succeeded, given the branches that it
+ * took. A put is skipped if the write itself has changed its key.
+ */
+export type FollowUp = (branches: readonly boolean[]) => readonly PutRequest[]
+
 export interface Execution {
   readonly store: StoreState
   readonly sink: ChangeSink
@@ -41,6 +47,7 @@ export interface Execution {
   readonly resumed: boolean
   /** The encoded origin of the new revision. */
   readonly origin: Uint8Array
+  readonly followUp: FollowUp | null
 }
 
 export interface ExecutionResult {
@@ -81,6 +88,16 @@ function done(branches: readonly boolean[], changed: readonly number[]): Executi
  */
 export function* execute(x: Execution, request: KeyRequest, budget: Budget): Work<ExecutionResult> {
   if (budget.bytes <= 0) yield
+  const executed = yield* executeRequest(x, request, budget)
+  if (x.followUp === null || executed.result !== Result.Ok) return executed
+  const { store, job } = x
+  // After a restart, this also skips the puts that were made before it.
+  for (const op of x.followUp(executed.branches))
+    if (store.versions.newest(op.key)?.rev !== job.revision) put(x, op, job.changed.length, budget)
+  return done(executed.branches, job.changed)
+}
+
+function* executeRequest(x: Execution, request: KeyRequest, budget: Budget): Work<ExecutionResult> {
   switch (request.kind) {
     case 'put': {
       const result = checkPutPreconditions(

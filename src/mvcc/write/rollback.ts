@@ -6,14 +6,14 @@
  *
  * A key that has a lease, now or at the earlier revision, belongs to the lease's holder and is
  * skipped. Deleting a held lock would admit a second holder, and restoring a released one would
- * block all waiters. The exception is the candidate of a guarded rollout, which is deleted, because
- * a rollback must end the trial.
+ * block all waiters. The exception is the candidate of a rollout of release 0.2.0, which is deleted.
+ * The result of the last rollout is left as it is.
  */
 import { EMPTY, equalBytes } from '../../base/bytes.ts'
 import { MAX_ROLLBACK_BYTES, MAX_ROLLBACK_KEYS } from '../../limits.ts'
 import { rowCost } from '../../ports.ts'
 import { NO_LEASE, type Revision, revision } from '../../types.ts'
-import { spanOf } from '../model/keys.ts'
+import { rolloutKeyName, spanOf } from '../model/keys.ts'
 import { SCAN_PAGE_ROWS, VERSIONS_PER_ROW } from '../model/limits.ts'
 import { Result, resultToError } from '../model/results.ts'
 import type {
@@ -36,9 +36,6 @@ import { afterRevision } from '../tables/versions.ts'
 const NO_REVISION = revision(0)
 /** Roughly how many rows it takes to read a key at two revisions. */
 const ROWS_PER_KEY = 4
-/** The end of a candidate's key. It is CANDIDATE_KEY in the client. */
-const CANDIDATE = new TextEncoder().encode('.rollout/candidate')
-const SLASH = 0x2f
 
 type RollbackOp = PutRequest | DeleteRangeRequest
 
@@ -69,7 +66,9 @@ export function* planRollback(
       yield* store.pause(budget)
       budget.rows -= rowCost(newest.key) / VERSIONS_PER_ROW
       budget.bytes -= newest.key.length
-      const mayBeTrial = isCandidateKey(newest.key)
+      const name = rolloutKeyName(newest.key)
+      if (name === 'last' && !request.predatesRollouts) continue
+      const mayBeTrial = name === 'candidate'
       if (newest.rev <= target && !mayBeTrial) continue
       const now = readAt(store, newest.key, current, budget)
       // The key's row may show a later write, or this rollback's own before a restart.
@@ -112,11 +111,6 @@ function ifLive(version: Version | null): Version | null {
 
 function isLeased(version: Version | null): boolean {
   return version !== null && version.lease !== NO_LEASE
-}
-
-function isCandidateKey(key: Uint8Array): boolean {
-  const before = key.at(-CANDIDATE.length - 1) ?? SLASH
-  return before === SLASH && equalBytes(key.subarray(-CANDIDATE.length), CANDIDATE)
 }
 
 /** Returns the operation that turns `now` into `wanted`, or null if they are the same. */

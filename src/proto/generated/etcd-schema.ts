@@ -251,29 +251,6 @@ export interface Messages {
     readonly modRevision: bigint
     readonly reason: string
   }
-  ReportOutcomeRequest: {
-    readonly key: Uint8Array
-    readonly createRevision: bigint
-    readonly stage: number
-    readonly trial: boolean
-    readonly failed: boolean
-  }
-  ReportOutcomeResponse: {
-  }
-  GetOutcomesRequest: {
-    readonly key: Uint8Array
-    readonly createRevision: bigint
-  }
-  GetOutcomesResponse: {
-    readonly header?: Messages['ResponseHeader']
-    readonly stages: readonly Messages['StageOutcomes'][]
-  }
-  StageOutcomes: {
-    readonly trialSuccesses: number
-    readonly trialFailures: number
-    readonly controlSuccesses: number
-    readonly controlFailures: number
-  }
   HistoryRequest: {
     readonly key: Uint8Array
     readonly rangeEnd: Uint8Array
@@ -980,29 +957,6 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'field', number: 1, type: 'string' },
     { name: 'mod_revision', number: 2, type: 'int64' },
     { name: 'reason', number: 3, type: 'string' },
-  ],
-  ReportOutcomeRequest: [
-    { name: 'key', number: 1, type: 'bytes' },
-    { name: 'create_revision', number: 2, type: 'int64' },
-    { name: 'stage', number: 3, type: 'uint32' },
-    { name: 'trial', number: 4, type: 'bool' },
-    { name: 'failed', number: 5, type: 'bool' },
-  ],
-  ReportOutcomeResponse: [
-  ],
-  GetOutcomesRequest: [
-    { name: 'key', number: 1, type: 'bytes' },
-    { name: 'create_revision', number: 2, type: 'int64' },
-  ],
-  GetOutcomesResponse: [
-    { name: 'header', number: 1, type: 'ResponseHeader' },
-    { name: 'stages', number: 2, type: 'StageOutcomes', repeated: true },
-  ],
-  StageOutcomes: [
-    { name: 'trial_successes', number: 1, type: 'uint32' },
-    { name: 'trial_failures', number: 2, type: 'uint32' },
-    { name: 'control_successes', number: 3, type: 'uint32' },
-    { name: 'control_failures', number: 4, type: 'uint32' },
   ],
   HistoryRequest: [
     { name: 'key', number: 1, type: 'bytes' },

@@ -151,17 +151,22 @@ class PrefixChecker {
       case Method.HISTORY:
         this.checkRange(decodeHistory(body))
         return []
+      // These requests all start with a prefix.
       case Method.GET_SCHEMA:
+      case Method.END_ROLLOUT:
+      case Method.GET_ROLLOUT:
+      case Method.REPORT_ROLLOUT:
         this.checkRange({
           key: decode('GetSchemaRequest', body ?? ONE_KEY).prefix,
           rangeEnd: ONE_KEY,
         })
         return []
-      // Both requests start with the same fields.
-      case Method.REPORT_OUTCOME:
-      case Method.GET_OUTCOMES:
-        this.checkRange({ ...decode('GetOutcomesRequest', body ?? ONE_KEY), rangeEnd: ONE_KEY })
+      case Method.START_ROLLOUT: {
+        const { prefix, companion } = decode('StartRolloutRequest', body ?? ONE_KEY)
+        this.checkRange({ key: prefix, rangeEnd: ONE_KEY })
+        if (companion) this.checkRange({ key: companion.key, rangeEnd: ONE_KEY })
         return []
+      }
       // A rollback never attaches a key to a lease.
       case Method.ROLLBACK:
         this.checkRange(decodeRollback(body))

@@ -1,99 +1,424 @@
-/** How members count the outcomes of guarded rollouts, and how a rollback ends one. */
-import { expect, test } from 'vitest'
-import { CANDIDATE_KEY } from '../../../packages/client/src/config/candidate.ts'
+/** The life of a rollout on real members. test/rollout has the tests of the verdict. */
+import { describe, expect, test } from 'vitest'
 import {
-  MAX_CANDIDATE_KEY_BYTES,
-  MAX_COUNTED_ROLLOUTS,
+  MAX_REJECTIONS,
   MAX_REPORTS_PER_SECOND,
+  MAX_ROLLOUT_BYTES,
+  MAX_ROLLOUT_FIELDS,
+  MAX_ROLLOUT_MS,
   MAX_ROLLOUT_STAGES,
+  MAX_ROLLOUTS,
+  MAX_ROLLOUTS_PER_USER,
 } from '../../../src/limits.ts'
+import { Cluster } from '../../harness/cluster.ts'
 import { b64 } from '../../harness/encoding.ts'
+import { del } from '../../harness/requests.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
-import { Deployment, type Json } from '../deployment.ts'
+import { authDeployment, Deployment, type Json, LOCAL_ORIGIN, withToken } from '../deployment.ts'
 
 useJumpingClock()
 
-const key = b64(`shop/${CANDIDATE_KEY}`)
-const ROLLOUT = { key, create_revision: 7 }
-const report = async (d: Deployment, more: object = {}) =>
-  (await d.post('/v3/rollout/report', { ...ROLLOUT, ...more })).status
-const outcomes = async (d: Deployment) => (await d.ok('/v3/rollout/outcomes', ROLLOUT)).stages
+const prefix = b64('shop/')
+const SHOP = { key: prefix, range_end: b64('shop0') }
+const key = (field: string) => b64(`shop/${field}`)
+const change = (field: string, value = 'true') => ({ field, value: b64(value) })
+const SALE = { prefix, changes: [change('sale')], stages: [50], bake_seconds: 20, min_users: 5 }
+const text = (base64: unknown) => Buffer.from(String(base64 ?? ''), 'base64').toString()
+const revisionOf = (response: Json) => Number((response.header as Json).revision)
 
-test('reports from every region are counted together, without a write or a quorum', async () => {
-  const d = new Deployment()
-  await d.ok('/v3/kv/put', { key: b64('warm') })
-  const { log } = d.cluster.m1.liveEngine
-  const before = log.lastIndex()
-  d.cluster.m1.partition()
-  for (const longitude of ['-120', '-75', '5']) {
-    d.cf = { latitude: '45', longitude }
-    await report(d, { stage: 1, trial: true, failed: longitude === '5' })
-    await report(d, { stage: 1 })
-    await report(d, { create_revision: 8, failed: true })
+/** The calls of one user. */
+function clientOf(d: Deployment, token?: string) {
+  const headers = token === undefined ? {} : withToken(token)
+  const ok = (path: string, body: object) => d.ok(`/v3/${path}`, body, headers)
+  const refresh = (range = SHOP) =>
+    ok('kv/range', { ...range, serializable: true, quorate_cache: {} })
+  const trial = async (range = SHOP) =>
+    ((await refresh(range)).quorate_cache as Json).trial as Json | undefined
+  return {
+    ok,
+    trial,
+    /** Returns the reason of the call's error, or 'ok'. */
+    async reason(path: string, body: object): Promise<string> {
+      const response = await d.post(`/v3/${path}`, body, headers)
+      return response.ok ? 'ok' : String(response.headers.get('quorate-reason'))
+    },
+    start: async (more: object = {}) => (await ok('rollout/start', { ...SALE, ...more })).id,
+    rollout: async () => ((await ok('rollout/get', { prefix })).rollout ?? {}) as Json,
+    async values() {
+      const kvs = ((await ok('kv/range', SHOP)).kvs ?? []) as Json[]
+      const pairs = kvs.map((kv) => [text(kv.key).slice(5), text(kv.value)] as const)
+      return Object.fromEntries(pairs.filter(([name]) => !name.includes('/')))
+    },
+    history: async () => (await ok('history', SHOP)).revisions as Json[],
+    /** Each second, two users of each group read the field, until `isDone` or the rollout's end. */
+    async serve(outcome: string, isDone: (trial: Json) => boolean = () => false): Promise<void> {
+      for (let second = 0; second < 300; second++) {
+        const current = await trial()
+        if (current === undefined || isDone(current)) return
+        for (let n = 0; n < (current.percent ? 4 : 2); n++) {
+          const user = 4 * Math.floor(d.cluster.now / 1000) + n
+          const report = {
+            prefix,
+            id: current.id,
+            step: current.step,
+            user: user % 2 ** 32,
+            trial: n >= 2,
+          }
+          await ok('rollout/observe', report)
+          const end = { outcome: n >= 2 ? outcome : 'OK', fields_read: 0xffff, duration_ms: 20 }
+          await ok('rollout/observe', { ...report, ...end })
+        }
+        d.cluster.run(1000)
+      }
+      throw new Error('the rollout has not ended')
+    },
   }
-  expect(await outcomes(d)).toEqual([
-    {},
-    { trial_successes: 2, trial_failures: 1, control_successes: 3 },
-  ])
-  expect(log.lastIndex()).toBe(before)
-})
+}
 
-test('the stage and the key are bounded', async () => {
+function single() {
   const d = Deployment.single()
-  const statuses = [0, 1].flatMap((extra) => [
-    report(d, { stage: MAX_ROLLOUT_STAGES - 1 + extra }),
-    report(d, { key: b64('k'.repeat(MAX_CANDIDATE_KEY_BYTES + extra)) }),
-  ])
-  expect(await Promise.all(statuses)).toEqual([200, 200, 400, 400])
-})
+  return { d, q: clientOf(d) }
+}
 
-test('a flood of reports is shed, and evicts only rollouts that nobody polls', {
-  tags: 'slow',
-}, async () => {
-  const d = Deployment.single()
-  await report(d)
-  await report(d, { create_revision: 6 })
-  let [counted, shed] = [2, 0]
-  for (let seconds = 1; counted <= MAX_COUNTED_ROLLOUTS + 2; seconds++) {
-    while ((await report(d, { create_revision: 100 + counted })) === 200) counted++
-    shed++
-    expect(counted).toBeLessThanOrEqual((seconds + 1) * MAX_REPORTS_PER_SECOND)
-    expect(await outcomes(d)).toEqual([{ control_successes: 1 }])
-    d.cluster.run(1000)
+/** Returns a deployment with auth, and a function that adds a user with some permissions. */
+async function withUsers() {
+  const { d, root: token } = await authDeployment()
+  const root = clientOf(d, token)
+  const user = async (name: string, ...perms: object[]) => {
+    await root.ok('auth/user/add', { name, password: 'password' })
+    await root.ok('auth/role/add', { name })
+    for (const perm of perms) await root.ok('auth/role/grant', { name, perm })
+    await root.ok('auth/user/grant', { user: name, role: name })
+    return clientOf(d, await d.login(name, 'password'))
   }
-  expect(shed).toBeGreaterThan(1)
-  expect((await d.ok('/v3/rollout/outcomes', { key, create_revision: 6 })).stages).toBeUndefined()
-})
+  return { d, root, user }
+}
 
-test('a rollback deletes a candidate, never restores one, and leaves other leased keys', async () => {
-  const d = Deployment.single()
-  const { ID: lease } = await d.ok('/v3/lease/grant', { TTL: 60 })
-  const revisionOf = (response: Json) => (response.header as Json).revision
-  const rollBack = (revision: unknown) =>
-    d.ok('/v3/rollback', {
-      key: b64('shop/'),
-      range_end: b64('shop0'),
-      revision,
-      if_unchanged_since: 1,
+const EDIT_SHOP = { permType: 'READWRITE', ...SHOP }
+const isInTrial = (trial: Json) => trial.percent === 50
+
+describe('the cluster decides', () => {
+  test('a harmless change is promoted as one revision, with its companion', async () => {
+    const { q } = single()
+    await q.ok('kv/put', { key: key('old'), value: b64('1') })
+    const changes = [change('sale'), change('old', '')]
+    await q.start({ changes, message: 'Winter', companion: { key: b64('push'), value: b64('1') } })
+    await q.serve('OK')
+    expect(await q.values()).toEqual({ sale: 'true' })
+    const [last, ...earlier] = await q.history()
+    expect(earlier).toHaveLength(1)
+    expect(last?.message).toMatch(/^Rollout promoted: Winter\. /)
+    expect(await q.rollout()).toMatchObject({
+      state: 'PROMOTED',
+      revision: last?.revision,
+      summary: 'sale=true, old reset',
+      trial: { latency_ms: expect.any(Number) },
     })
-  const lock = b64('shop/lock')
-  const during = revisionOf(await d.ok('/v3/kv/put', { key, lease }))
-  await d.ok('/v3/kv/put', { key: lock, lease })
-  expect(await rollBack(1)).toMatchObject({ skipped: [lock] })
-  expect(await rollBack(during)).toMatchObject({ skipped: [lock] })
-  expect([`shop/${CANDIDATE_KEY}`, 'shop/lock'].map((k) => d.cluster.m1.has(k))).toEqual([
-    false,
-    true,
-  ])
+    const { kvs } = await q.ok('kv/range', { key: b64('push') })
+    expect(kvs).toMatchObject([{ mod_revision: last?.revision }])
+  })
+
+  test('a harmful change is aborted, with its figures', async () => {
+    const { q } = single()
+    await q.start()
+    await q.serve('ERROR')
+    expect(await q.values()).toEqual({})
+    expect(await q.rollout()).toMatchObject({ state: 'ABORTED', trial: { error_ppm: 1_000_000 } })
+  })
+
+  test('a rollout without traffic ends by itself, although every member is evicted', async () => {
+    const d = new Deployment()
+    const q = clientOf(d)
+    await q.start({ deadline_seconds: 600 })
+    d.cluster.sleep()
+    d.cluster.evict()
+    d.cluster.run(900_000)
+    expect(d.cluster.members.map((m) => m.revision)).toEqual([2, 2, 2])
+    expect(await q.rollout()).toMatchObject({ state: 'ABORTED' })
+    d.cluster.run(3_600_000)
+    const { alarmsSet, rowsWritten } = d.cluster
+    d.cluster.run(86_400_000)
+    expect(d.cluster).toMatchObject({ alarmsSet, rowsWritten, asleep: true })
+  })
+
+  test('counts survive an eviction, and reports do not wake Raft', { tags: 'slow' }, async () => {
+    const d = new Deployment()
+    const q = clientOf(d)
+    await q.start({ bake_seconds: 3600 })
+    await q.serve('OK', isInTrial)
+    d.cluster.sleep()
+    const { wakes } = d.cluster
+    let seconds = 0
+    await q.serve('OK', () => seconds++ === 10)
+    d.cluster.run(10_000)
+    d.cluster.evict()
+    const { rollout } = await q.ok('rollout/get', { prefix, serializable: true })
+    expect(rollout).toMatchObject({ trial: { users: 20 }, control: { users: 20 } })
+    expect(d.cluster.wakes).toBe(wakes)
+  })
+
+  test('another member takes over from one that is cut off', { tags: 'slow' }, async () => {
+    const d = new Deployment()
+    const q = clientOf(d)
+    await q.start({ bake_seconds: 3600 })
+    await q.serve('OK', isInTrial)
+    d.cluster.m1.partition()
+    await q.serve('ERROR')
+    expect(d.cluster.m2.get('shop/.rollout/last')).toContain('"errorPpm":1000000')
+  })
+
+  test('a member that catches up from a snapshot gets the rollouts', { tags: 'slow' }, async () => {
+    const d = new Deployment()
+    const q = clientOf(d)
+    await q.start({ bake_seconds: 3600 })
+    const replica = d.cluster.addReplica('oc')
+    d.cluster.run(5000)
+    replica.restart()
+    expect(replica.liveEngine.rollouts.toWire()).toEqual(d.cluster.m1.liveEngine.rollouts.toWire())
+    expect(replica.liveEngine.rollouts.all).toHaveLength(1)
+  })
+
+  test('a promotion is checked against the current schema', async () => {
+    const { q } = single()
+    const id = await q.start()
+    const schema = { properties: { sale: { const: false } } }
+    await q.ok('kv/put', { key: b64('_quorate/schemas/shop/'), value: b64(JSON.stringify(schema)) })
+    expect(await q.reason('rollout/end', { prefix, id, promote: true })).toBe('invalidValue')
+    await q.serve('OK')
+    expect((await q.rollout()).reason).toMatch(/^The schema no longer accepts the change: /)
+    expect(await q.reason('rollout/start', SALE)).toBe('invalidValue')
+  })
+
+  test('a rollout needs a finalized upgrade', async () => {
+    const d = new Deployment({}, LOCAL_ORIGIN, new Cluster({ config: { maxFormat: 5 } }))
+    expect(await clientOf(d).reason('rollout/start', SALE)).toBe('upgradeNotFinalized')
+  })
 })
 
-test('a rollback deletes a candidate that is older than its target, and no similar key', async () => {
-  const d = Deployment.single()
-  const { ID: lease } = await d.ok('/v3/lease/grant', { TTL: 60 })
-  const { header } = await d.ok('/v3/kv/put', { key, lease })
-  const similar = `shop/my${CANDIDATE_KEY}`
-  await d.ok('/v3/kv/put', { key: b64(similar), lease })
-  const { revision } = header as Json
-  await d.ok('/v3/rollback', { key: b64('shop/'), range_end: b64('shop0'), revision })
-  expect([`shop/${CANDIDATE_KEY}`, similar].map((k) => d.cluster.m1.has(k))).toEqual([false, true])
+describe('a direct change wins', () => {
+  const put = { request_put: { key: key('sale') } }
+  test.each([
+    ['a put', 'kv/put', { key: key('sale'), value: b64('false') }],
+    ['a delete of the absent field', 'kv/deleterange', { key: key('sale') }],
+    ['a delete of all keys', 'kv/deleterange', { key: 'AA==', range_end: 'AA==' }],
+    ['a nested put', 'kv/txn', { success: [{ request_txn: { success: [put] } }] }],
+    ['a rollback that changes nothing', 'rollback', { ...SHOP, revision: 1 }],
+  ])('%s ends the trial in one new revision', async (_, path, body) => {
+    const { d, q } = single()
+    await q.start()
+    expect(revisionOf(await q.ok(path, body))).toBe(2)
+    d.cluster.m1.restart()
+    expect(await q.trial()).toBeUndefined()
+    expect(await q.rollout()).toMatchObject({
+      state: 'ABORTED',
+      revision: '2',
+      reason: 'Someone changed sale directly.',
+    })
+  })
+
+  test.each([
+    ['another field', 'kv/put', { key: key('sales') }],
+    ['a branch that is not taken', 'kv/txn', { failure: [put] }],
+    ['a put that fails', 'kv/put', { key: key('sale'), lease: 9 }],
+    ['a dry run', 'rollback', { ...SHOP, revision: 1, dry_run: true }],
+  ])('%s leaves it running', async (_, path, body) => {
+    const { q } = single()
+    const id = await q.start()
+    await q.reason(path, body)
+    expect(await q.trial()).toMatchObject({ id, changes: SALE.changes })
+  })
+
+  test('a delete that covers the earlier result changes that key once', async () => {
+    const { q } = single()
+    await q.ok('rollout/end', { prefix, id: await q.start() })
+    await q.start()
+    expect(await q.ok('kv/deleterange', SHOP)).toMatchObject({ deleted: '1' })
+    expect((await q.history())[0]?.events).toMatchObject([{ type: 'DELETE' }])
+    expect(await q.trial()).toBeUndefined()
+  })
+
+  test('a long delete ends it once, even across restarts', { tags: 'slow' }, async () => {
+    const { d, q } = single()
+    for (let batch = 0; batch < 40; batch++) {
+      const keys = Array.from({ length: 128 }, (_, i) => key(`${batch}/${i}`))
+      await q.ok('kv/txn', { success: keys.map((name) => ({ request_put: { key: name } })) })
+    }
+    await q.start()
+    const { m1 } = d.cluster
+    m1.send({ ...del('shop/', { rangeEnd: 'shop0' }), requestId: d.cluster.nextRequestId() })
+    d.cluster.until(() => m1.liveEngine.store.pendingJob !== null)
+    let restarts = 0
+    while (m1.liveEngine.store.pendingJob !== null && restarts++ < 100) m1.restart()
+    d.cluster.run(5000)
+    expect(restarts).toBeGreaterThan(0)
+    expect((await q.ok('kv/range', SHOP)).kvs).toMatchObject([{ version: '1', mod_revision: '42' }])
+    expect(await q.trial()).toBeUndefined()
+  })
+
+  test('a rollback leaves the result of a rollout as it is', async () => {
+    const { q } = single()
+    await q.ok('rollout/end', { prefix, id: await q.start(), promote: true })
+    await q.ok('rollback', { ...SHOP, revision: 1 })
+    expect(await q.values()).toEqual({})
+    expect(await q.rollout()).toMatchObject({ state: 'PROMOTED', reason: 'Promoted by hand.' })
+  })
+})
+
+describe('starting and ending', () => {
+  test('only a refresh of exactly the prefix has the candidate', async () => {
+    const { q } = single()
+    const all = { key: 'AA==', range_end: 'AA==' }
+    await q.start()
+    expect(await q.trial(all)).toBeUndefined()
+    expect(await q.trial({ key: prefix, range_end: key('a') })).toBeUndefined()
+    const id = await q.start({ prefix: '' })
+    expect(await q.trial(all)).toMatchObject({ id })
+  })
+
+  test('nobody can put a key in a folder named .rollout', async () => {
+    const { q } = single()
+    const keys = ['.rollout/last', 'a/.rollout/candidate', 'a.rollout/last', '.rollout/a/b']
+    const reasons = []
+    for (const name of keys)
+      reasons.push(await q.reason('kv/txn', { failure: [{ request_put: { key: b64(name) } }] }))
+    expect(reasons).toEqual(['reservedKey', 'reservedKey', 'ok', 'ok'])
+  })
+
+  test('a prefix has one rollout, and an end names it', async () => {
+    const { q } = single()
+    const id = await q.start()
+    expect(await q.reason('rollout/start', SALE)).toBe('rolloutRunning')
+    await q.ok('rollout/end', { prefix, id, message: 'Complaints' })
+    expect((await q.history())[0]?.message).toBe('Rollout aborted. Aborted by hand: Complaints.')
+    await q.start()
+    expect(await q.reason('rollout/end', { prefix, id, promote: true })).toBe('rolloutNotRunning')
+  })
+
+  test('a retry gets the first response', async () => {
+    const { d, q } = single()
+    const twice = async (path: string, body: object) => {
+      const send = () =>
+        d.ok(`/v3/rollout/${path}`, body, { 'quorate-request-id': `retry-${path}` })
+      const first = await send()
+      await q.ok('kv/put', { key: b64('other') })
+      expect(await send()).toEqual(first)
+      return first
+    }
+    await twice('end', { prefix, id: (await twice('start', SALE)).id })
+  })
+
+  test('a guarded start fails if a field has changed', async () => {
+    const { q } = single()
+    const mod_revision = revisionOf(await q.ok('kv/put', { key: key('sale') }))
+    const guarded = { ...SALE, guarded: true }
+    expect(await q.reason('rollout/start', guarded)).toBe('rolloutConflict')
+    const changes = [{ ...change('sale'), mod_revision }]
+    expect(await q.reason('rollout/start', { ...guarded, changes })).toBe('ok')
+  })
+
+  const fields = (length: number) => Array.from({ length }, (_, i) => change(`f${i}`))
+  test.each([
+    { prefix: b64('shop') },
+    { changes: [] },
+    { changes: fields(MAX_ROLLOUT_FIELDS + 1) },
+    { changes: [change('a/b')] },
+    { changes: [change('a'), change('a')] },
+    { changes: [change('a', 'x'.repeat(MAX_ROLLOUT_BYTES))] },
+    { companion: { key: key('sale') } },
+    { stages: [51] },
+    { stages: [0] },
+    { stages: [10, 10] },
+    { stages: Array.from({ length: MAX_ROLLOUT_STAGES + 1 }, (_, i) => i + 1) },
+    { deadline_seconds: MAX_ROLLOUT_MS / 1000 + 1 },
+    { deadline_seconds: 20 },
+    { min_users: 1 },
+    { ignore: ['everything'] },
+  ])('invalid options are rejected (%#)', async (options) => {
+    expect(await single().q.reason('rollout/start', { ...SALE, ...options })).toBe('invalidRollout')
+  })
+})
+
+describe('with users', { tags: 'slow' }, () => {
+  test('one user cannot take all rollouts', async () => {
+    const { root, user } = await withUsers()
+    const ann = await user('ann', EDIT_SHOP)
+    let started = 0
+    const startAll = async (q: typeof ann) => {
+      const next = () => ({ ...SALE, prefix: key(`${started}/`) })
+      while ((await q.reason('rollout/start', next())) === 'ok') started++
+      expect(await q.reason('rollout/start', next())).toBe('tooManyRollouts')
+      return started
+    }
+    expect([await startAll(ann), await startAll(root)]).toEqual([
+      MAX_ROLLOUTS_PER_USER,
+      MAX_ROLLOUTS,
+    ])
+  })
+
+  test.each([
+    ['is deleted', 'auth/user/delete', { name: 'ann' }],
+    ['loses the role', 'auth/user/revoke', { name: 'ann', role: 'ann' }],
+    ['gets a new password', 'auth/user/changepw', { name: 'ann', password: 'other' }],
+  ])('a rollout is aborted if its starter %s', async (_, path, body) => {
+    const { d, root, user } = await withUsers()
+    await (await user('ann', EDIT_SHOP)).start()
+    await root.ok(path, body)
+    d.cluster.run(100)
+    expect(await root.rollout()).toMatchObject({ state: 'ABORTED', user: 'ann' })
+  })
+
+  test('the writer of one field can abort, but not promote or see the other field', async () => {
+    const { root, user } = await withUsers()
+    const bob = await user('bob', { permType: 'READWRITE', key: key('sale') })
+    const both = { changes: [change('sale'), change('secret')], message: 'hush' }
+    expect(await bob.reason('rollout/start', { ...SALE, ...both })).toBe('permissionDenied')
+    const companion = { key: key('secret') }
+    expect(await bob.reason('rollout/start', { ...SALE, companion })).toBe('permissionDenied')
+    const id = await root.start(both)
+    expect(await bob.reason('rollout/end', { prefix, id, promote: true })).toBe('permissionDenied')
+    expect(JSON.stringify(await bob.rollout())).not.toMatch(/secret|hush/)
+    await bob.ok('rollout/end', { prefix, id })
+    expect(JSON.stringify(await bob.rollout())).not.toMatch(/secret|hush/)
+    expect((await root.history())[0]).toMatchObject({ user: 'bob' })
+  })
+
+  test('only reports for the current step count, and none from a reader', async () => {
+    const { root, user } = await withUsers()
+    const reader = await user('reader', { permType: 'READ', ...SHOP })
+    const id = await root.start()
+    const report = { prefix, id, step: 1, outcome: 'OK', fields_read: 1 }
+    expect(await reader.reason('rollout/observe', { ...report, user: 1 })).toBe('permissionDenied')
+    await root.ok('rollout/observe', { ...report, user: 2, step: 2 })
+    expect(await root.ok('rollout/observe', { ...report, user: 3, id: 2 })).toEqual({ ended: true })
+    expect(await root.ok('rollout/observe', { ...report, user: 4, id: 999 })).toEqual({})
+    await root.ok('rollout/observe', { ...report, user: 5 })
+    expect((await root.rollout()).control).toMatchObject({ users: 1 })
+  })
+
+  test('a flood of reports is shed, but not those of another user', async () => {
+    const { root, user } = await withUsers()
+    const ann = await user('ann', EDIT_SHOP)
+    let counted = 0
+    while ((await ann.reason('rollout/observe', { prefix })) === 'ok') counted++
+    expect(counted).toBe(MAX_REPORTS_PER_SECOND)
+    expect(await root.reason('rollout/observe', { prefix })).toBe('ok')
+  })
+
+  test('a rejected value is shown until it changes, whatever another user reports', async () => {
+    const { d, root, user } = await withUsers()
+    const ann = await user('ann', EDIT_SHOP)
+    const mod_revision = String(revisionOf(await root.ok('kv/put', { key: key('sale') })))
+    const rejection = { field: 'sale', mod_revision, reason: 'not a boolean' }
+    const outdated = { ...rejection, mod_revision: '1', reason: 'outdated' }
+    await root.ok('rollout/observe', { prefix, rejections: [outdated, rejection] })
+    for (let i = 0; i <= MAX_REJECTIONS; i++)
+      await ann.ok('rollout/observe', { prefix: key('ann/'), rejections: [{ field: `f${i}` }] })
+    d.cluster.m1.restart()
+    const rejections = async (at = prefix) =>
+      (await root.ok('rollout/get', { prefix: at })).rejections
+    expect(await rejections()).toEqual([rejection])
+    expect(await rejections(key('ann/'))).toHaveLength(MAX_REJECTIONS - 1)
+    await root.ok('kv/put', { key: key('sale') })
+    expect(await rejections()).toBeUndefined()
+  })
 })

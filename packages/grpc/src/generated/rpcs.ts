@@ -12,8 +12,6 @@ export type RpcName =
   | 'EndRollout'
   | 'GetRollout'
   | 'ReportRollout'
-  | 'ReportOutcome'
-  | 'GetOutcomes'
   | 'Watch'
   | 'LeaseGrant'
   | 'LeaseKeepAlive'
@@ -196,26 +194,6 @@ export const RPCS = {
     id: 93,
     grpcPath: '/quoratepb.Revisions/ReportRollout',
     paths: [ '/v3/rollout/observe' ],
-    requestStream: false,
-    responseStream: false,
-    write: false,
-    blocking: false,
-  },
-  ReportOutcome: {
-    name: 'ReportOutcome',
-    id: 88,
-    grpcPath: '/quoratepb.Revisions/ReportOutcome',
-    paths: [ '/v3/rollout/report' ],
-    requestStream: false,
-    responseStream: false,
-    write: false,
-    blocking: false,
-  },
-  GetOutcomes: {
-    name: 'GetOutcomes',
-    id: 89,
-    grpcPath: '/quoratepb.Revisions/GetOutcomes',
-    paths: [ '/v3/rollout/outcomes' ],
     requestStream: false,
     responseStream: false,
     write: false,

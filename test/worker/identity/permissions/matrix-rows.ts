@@ -7,7 +7,15 @@ import type { Reason } from '../../../../src/errors.ts'
 import type { RpcName } from '../../../../src/etcd/generated/rpcs.ts'
 import type { AdminCall } from '../../../../src/worker/admin/authorize.ts'
 import { b64 } from '../../../harness/encoding.ts'
-import { BINDINGS, type Caller, HTTP_CALLERS, LEASE, REPLICA_ID } from './matrix-world.ts'
+import {
+  BINDINGS,
+  type Caller,
+  HTTP_CALLERS,
+  LEASE,
+  REPLICA_ID,
+  ROLLOUT_ID,
+  ROLLOUT_PREFIX,
+} from './matrix-world.ts'
 
 export interface Row {
   readonly allowed: readonly Caller[]
@@ -39,6 +47,7 @@ const USERS: readonly Caller[] = [...READERS, 'writer', 'noRole', 'neighbor', 'n
 const UNPREFIXED = USERS.filter((name) => name !== 'prefixedBinding' && name !== 'neighborBinding')
 
 const key = b64('a/k')
+const prefix = b64('a/')
 const folder = { key: b64('a/'), range_end: b64('a0') }
 /** One key more than `a/`. */
 const wider = { key: b64('a/'), range_end: b64('a0\0') }
@@ -77,8 +86,18 @@ export const RPC_ROWS: Readonly<Record<RpcName, readonly [Row, ...Row[]]>> = {
     row([...UNPREFIXED, 'prefixedBinding'], { prefix: b64('a/') }),
     row(UNPREFIXED, { prefix: '' }),
   ],
-  ReportOutcome: [row(READERS, { key }), row(ROOTS, { key: b64('other') })],
-  GetOutcomes: [row(READERS, { key }), row(ROOTS, { key: b64('other') })],
+  StartRollout: [
+    row(WRITERS, { prefix, changes: [{ field: 'k' }] }),
+    row(EDITORS, { prefix, changes: [{ field: 'k', mod_revision: 3 }], guarded: true }),
+    row(ROOTS, { prefix, changes: [{ field: 'k' }], companion: { key: b64('other') } }),
+  ],
+  EndRollout: [
+    row(EDITORS, { prefix: ROLLOUT_PREFIX, id: ROLLOUT_ID }),
+    row(EDITORS, { prefix: ROLLOUT_PREFIX, id: ROLLOUT_ID, promote: true }),
+    row(READERS, { prefix, id: 1 }, { fails: 'rolloutNotRunning' }),
+  ],
+  GetRollout: [row(READERS, { prefix }), row(READERS, { prefix, serializable: true })],
+  ReportRollout: [row(WRITERS, { prefix }), row(ROOTS, { prefix: '' })],
   Watch: [row(READERS, { create_request: folder }), row(ROOTS, { create_request: wider })],
 
   LeaseGrant: [row(USERS, { TTL: 3600 })],

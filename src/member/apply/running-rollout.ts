@@ -1,0 +1,149 @@
+/**
+ * One running rollout, and the writes that end it. Apply uses all of this, so a change to what it
+ * writes needs a new cluster format.
+ */
+import { concat, EMPTY, textOf } from '../../base/bytes.ts'
+import { decode, type Messages } from '../../etcd/codec.ts'
+import { MAX_REVISION_MESSAGE_BYTES } from '../../limits.ts'
+import {
+  CompareResult,
+  CompareTarget,
+  type DeleteRangeRequest,
+  type PutRequest,
+  type TxnRequest,
+} from '../../mvcc/index.ts'
+import { quorate } from '../../proto/generated/member.js'
+import { toNumber } from '../../proto/int64.ts'
+import type { Plan, Position, Signal } from '../../rollout/index.ts'
+import { NO_LEASE } from '../../types.ts'
+
+export type Start = Messages['StartRolloutRequest']
+export type Groups = Pick<Messages['Rollout'], 'trial' | 'control'>
+
+/** Immutable. Each step replaces it. */
+export interface Running {
+  /** The encoded RunningRollout. */
+  readonly row: Uint8Array
+  readonly id: number
+  readonly start: Start
+  readonly user: string
+  readonly startedAt: number
+  /** Starts at 1. */
+  readonly step: number
+  readonly plan: Plan
+  readonly position: Position
+  /** The percentage of users in the trial. */
+  readonly percent: number
+  /** The key of each changed field. */
+  readonly keys: readonly Uint8Array[]
+}
+
+/** What `<prefix>.rollout/last` holds, as JSON. */
+export interface RolloutResult extends Groups {
+  readonly id: number
+  readonly state: 'promoted' | 'aborted'
+  readonly fields: readonly string[]
+  readonly summary: string
+  readonly user: string
+  readonly message: string
+  readonly reason: string
+  readonly percent: number
+  readonly stages: readonly number[]
+  readonly startedAt: number
+  readonly deadline: number
+}
+
+/** How many bytes of each value a summary shows. */
+const SUMMARY_VALUE_BYTES = 60
+
+const utf8 = new TextEncoder()
+
+export function keyOf(prefix: Uint8Array, name: string): Uint8Array {
+  return concat([prefix, utf8.encode(name)])
+}
+
+export function resultKeyOf(prefix: Uint8Array): Uint8Array {
+  return keyOf(prefix, '.rollout/last')
+}
+
+export function decodeRunning(row: Uint8Array): Running {
+  const wire = quorate.member.RunningRollout.decode(row)
+  const { user, step, stage, trialOneIn, controlOneIn } = wire
+  const start = decode('StartRolloutRequest', wire.start)
+  const { prefix, stages, minUsers } = start
+  const startedAt = toNumber(wire.startedAt)
+  const fields = start.changes.map(({ field }) => field)
+  return {
+    ...{ row, id: toNumber(wire.id), start, user, startedAt, step },
+    plan: {
+      ...{ fields, stages, minUsers, ignore: start.ignore as Signal[] },
+      bakeMs: 1000 * start.bakeSeconds,
+      deadline: startedAt + 1000 * start.deadlineSeconds,
+    },
+    position: {
+      ...{ stage, trialOneIn, controlOneIn },
+      stageStartedAt: toNumber(wire.stageStartedAt),
+      stepStartedAt: toNumber(wire.stepStartedAt),
+    },
+    percent: stages[stage - 1] ?? 0,
+    keys: fields.map((field) => keyOf(prefix, field)),
+  }
+}
+
+function putOf(key: Uint8Array, value: Uint8Array): PutRequest {
+  const options = { lease: NO_LEASE, prevKv: false, ignoreValue: false, ignoreLease: false }
+  return { kind: 'put', key, value, ...options }
+}
+
+/** Returns the transaction that promotes a rollout. */
+export function promotionOf({ prefix, changes, companion }: Start): TxnRequest {
+  const success = changes.map(({ field, value }): PutRequest | DeleteRangeRequest | TxnRequest => {
+    const key = keyOf(prefix, field)
+    return value.length > 0
+      ? putOf(key, value)
+      : { kind: 'deleteRange', key, rangeEnd: EMPTY, prevKv: false }
+  })
+  if (companion) {
+    const { key, value, modRevision: operand } = companion
+    const isUnchanged = { result: CompareResult.Equal, target: CompareTarget.Mod, operand }
+    const compare = [{ ...isUnchanged, key, rangeEnd: EMPTY }]
+    success.push({ kind: 'txn', compare, success: [putOf(key, value)], failure: [] })
+  }
+  return { kind: 'txn', compare: [], success, failure: [] }
+}
+
+/** Returns the longest start of a text that fits into `bytes` in UTF-8. */
+function cut(text: string, bytes: number): Uint8Array {
+  const buffer = new Uint8Array(bytes)
+  return buffer.subarray(0, utf8.encodeInto(text, buffer).written)
+}
+
+export function summaryOf({ changes }: Start): string {
+  const describe = ({ field, value }: Start['changes'][number]): string => {
+    if (value.length === 0) return `${field} reset`
+    const rest = value.length > SUMMARY_VALUE_BYTES ? '…' : ''
+    return `${field}=${textOf(cut(textOf(value), SUMMARY_VALUE_BYTES))}${rest}`
+  }
+  return changes.map(describe).join(', ')
+}
+
+/** Returns the put that records how a rollout ended. */
+export function resultOf(
+  { id, start, user, percent, plan, startedAt }: Running,
+  state: RolloutResult['state'],
+  reason: string,
+  { trial, control }: Groups = {},
+): PutRequest {
+  const { fields, stages, deadline } = plan
+  const result = {
+    ...{ id, state, fields, summary: summaryOf(start), user, message: start.message, reason },
+    ...{ percent, stages, startedAt, deadline, trial, control },
+  }
+  return putOf(resultKeyOf(start.prefix), utf8.encode(JSON.stringify(result)))
+}
+
+/** Returns the message of the revision that ends a rollout. */
+export function messageOf(start: Start, state: RolloutResult['state'], reason: string): Uint8Array {
+  const own = textOf(cut(start.message, MAX_REVISION_MESSAGE_BYTES / 4)).replace(/\.$/, '')
+  return cut(`Rollout ${state}${own && `: ${own}`}. ${reason}`, MAX_REVISION_MESSAGE_BYTES)
+}
