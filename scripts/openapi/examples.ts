@@ -23,7 +23,12 @@ export const EXAMPLES: Readonly<Record<string, Body>> = {
   '/v3/schema': { prefix: b('flags/') },
   '/v3/rollout/start': { prefix: b('flags/'), changes: [{ field: 'limit', value: b('200') }] },
   '/v3/rollout/get': { prefix: b('flags/') },
-  '/v3/rollout/observe': (responses) => ({ ...rolloutOf(responses), step: 1, user: 7, outcome: 'OK' }),
+  '/v3/rollout/observe': (responses) => ({
+    ...rolloutOf(responses),
+    step: 1,
+    user: 7,
+    outcome: 'OK',
+  }),
   '/v3/rollout/end': rolloutOf,
   '/v3/history': { key: b('flags/'), range_end: b('flags0'), limit: '10' },
   '/v3/rollback': { key: b('lock'), revision: '3', dry_run: true },

@@ -130,7 +130,7 @@ describe('the cluster decides', () => {
     const d = new Deployment()
     const q = clientOf(d)
     await q.start({ deadline_seconds: 600 })
-    d.cluster.sleep()
+    d.cluster.sleep(120_000)
     d.cluster.evict()
     d.cluster.run(900_000)
     expect(d.cluster.members.map((m) => m.revision)).toEqual([2, 2, 2])
@@ -297,8 +297,7 @@ describe('starting and ending', () => {
   test('a retry gets the first response', async () => {
     const { d, q } = single()
     const twice = async (path: string, body: object) => {
-      const send = () =>
-        d.ok(`/v3/rollout/${path}`, body, { 'quorate-request-id': `retry-${path}` })
+      const send = () => d.ok(`/v3/rollout/${path}`, body, { 'quorate-request-id': 'a'.repeat(32) })
       const first = await send()
       await q.ok('kv/put', { key: b64('other') })
       expect(await send()).toEqual(first)
