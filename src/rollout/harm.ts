@@ -1,6 +1,6 @@
 /** Looks for the ways in which the trial is worse than the control, and describes them. */
 import { trialShare } from './sampling.ts'
-import { compare, mean, shortfall } from './statistics.ts'
+import { compare, mean, shortfall, withoutWorst } from './statistics.ts'
 import { millisecondsOf, type Outcomes, quieterBy, slowerBy, type Traffic } from './tally.ts'
 import type { Plan, Setting, Signal } from './types.ts'
 import type { Samples } from './users.ts'
@@ -11,6 +11,8 @@ const CLEAR = 9
 const [SUSPECT, SUSPECT_IF_LARGE] = [3, 1]
 /** With fewer users in the trial, the test's approximation is too rough for a clear result. */
 const MIN_CLEAR_USERS = 4
+/** After this many requests per user, more of them would not change a difference. */
+const LASTING_REQUESTS = 30
 /** How long a request may be in flight: the client's default `failAfter`, and its report. */
 const IN_FLIGHT_MS = 12_000
 
@@ -28,10 +30,17 @@ interface Rule {
   describe(trial: number, control: number): string
 }
 
+/** The requests that a rule is applied to. */
+interface Scope {
+  readonly plan: Plan
+  readonly subject: string
+  readonly requests: Samples
+}
+
 const share = (what: string) => (trial: number, control: number) =>
   `${percent(trial)} ${what} in the trial, against ${percent(control)} in the control group`
 
-const RULES: Readonly<Record<keyof Outcomes | 'unfinished', Rule>> = {
+const RULES: Readonly<Record<Exclude<keyof Outcomes, 'requests'> | 'unfinished', Rule>> = {
   errors: { signal: 'errors', effects: [0.001, 0.02], describe: share('failed') },
   clientErrors: { signal: '4xx', effects: [0.02, 0.2], describe: share('got a 4xx status') },
   redirects: { signal: 'redirects', effects: [0.02, 0.2], describe: share('were redirected') },
@@ -49,11 +58,12 @@ export function judgeOutcomes(plan: Plan, outcomes: Outcomes, field?: string): F
   const subject = `Of the requests that read ${field === undefined ? 'the change' : quote(field)}`
   // A repaired request may now get a 404 or a redirect, which is no worse than its error was.
   const repaired = Math.max(0, -compare(outcomes.errors).excess)
+  const scope = { plan, subject, requests: outcomes.requests }
   return [
-    judge(plan, RULES.errors, outcomes.errors, subject, 0),
-    judge(plan, RULES.clientErrors, outcomes.clientErrors, subject, repaired),
-    judge(plan, RULES.redirects, outcomes.redirects, subject, repaired),
-    judge(plan, RULES.slowness, outcomes.slowness, subject, 0),
+    judge(scope, RULES.errors, outcomes.errors),
+    judge(scope, RULES.clientErrors, outcomes.clientErrors, repaired),
+    judge(scope, RULES.redirects, outcomes.redirects, repaired),
+    judge(scope, RULES.slowness, outcomes.slowness),
   ].filter((finding) => finding !== undefined)
 }
 
@@ -61,12 +71,12 @@ export function judgeOutcomes(plan: Plan, outcomes: Outcomes, field?: string): F
 export function judgeTraffic(
   plan: Plan,
   { stage, trialOneIn, controlOneIn }: Setting,
-  { unfinished, quietness }: Traffic,
+  { requests, unfinished, quietness }: Traffic,
   spanMs: number,
 ): Finding[] {
   if (plan.ignore.includes('traffic')) return []
   const findings: Finding[] = []
-  const killed = judge(plan, RULES.unfinished, unfinished, 'Of all requests', 0)
+  const killed = judge({ plan, subject: 'Of all requests', requests }, RULES.unfinished, unfinished)
   const mayBeInFlight = compare(unfinished).excess * spanMs < IN_FLIGHT_MS
   if (killed) findings.push(mayBeInFlight ? { ...killed, kind: 'doubt' } : killed)
   const lost = (evidence: number, text: string) => {
@@ -91,11 +101,10 @@ export function judgeTraffic(
 }
 
 function judge(
-  plan: Plan,
+  { plan, subject, requests }: Scope,
   { signal, effects, describe }: Rule,
   samples: Samples,
-  subject: string,
-  allowance: number,
+  allowance = 0,
 ): Finding | undefined {
   if (plan.ignore.includes(signal)) return undefined
   const { excess, evidence } = compare(samples)
@@ -106,8 +115,11 @@ function judge(
   if (excess - allowance < matters || evidence < needed) return undefined
   const { trial, control } = samples
   const isClear = evidence >= CLEAR + correction && trial.users >= MIN_CLEAR_USERS
+  // A few busy users can never make a difference clear, and waiting would only harm them more.
+  const isLasting =
+    excess - allowance >= 2 * large && mean(withoutWorst(requests.trial)) >= LASTING_REQUESTS
   return {
-    kind: isClear ? 'harm' : 'doubt',
+    kind: isClear || isLasting ? 'harm' : 'doubt',
     text: `${subject}, ${describe(mean(trial), mean(control))} (${trial.users} and ${control.users} users)`,
   }
 }

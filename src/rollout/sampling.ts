@@ -29,7 +29,7 @@ export function afterMeasuring(
   tally: Tally,
   now: number,
 ): Setting | undefined {
-  const { users } = tally.traffic.unfinished.control
+  const { users } = tally.traffic.requests.control
   if (users >= (position.controlOneIn > 1 ? MEASURED_USERS : 1))
     return settingFor(1, plan, position, tally, now)
   if (position.controlOneIn <= 1) return undefined
@@ -63,7 +63,7 @@ export function settingFor(
   const users = Math.max(TARGET_USERS, Math.min(3 * plan.minUsers, TARGET_RATE * seconds))
   const surplus = Math.min(
     tally.controlRate(now) / TARGET_RATE,
-    tally.traffic.unfinished.control.users / users,
+    tally.traffic.requests.control.users / users,
   )
   const everyone = (surplus * position.controlOneIn) / (1 - trialShare(plan, position.stage))
   const oneIn = (share: number) => Math.min(MAX_ONE_IN, Math.max(1, Math.round(share * everyone)))

@@ -49,7 +49,7 @@ export function upperBound(sample: Sample): number {
   return high
 }
 
-function withoutWorst({ users, sum, squares, max }: Sample): Sample {
+export function withoutWorst({ users, sum, squares, max }: Sample): Sample {
   return { users: users - 1, sum: sum - max, squares: squares - max ** 2, max }
 }
 

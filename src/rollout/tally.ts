@@ -5,7 +5,7 @@ import type { Figures, GroupFigures, Report } from './types.ts'
 import { type Samples, UserTable } from './users.ts'
 
 /** Change it with the layout, so that a new release drops the counts of an old one. */
-const FORMAT = 1
+const FORMAT = 2
 const MAX_FIELDS = 32
 const REJECTION_BYTES = 200
 /** The size of a table, unless there are too many fields. It has 1,000 or 600 rows. */
@@ -56,12 +56,14 @@ const get = (row: Uint32Array, at: number): number => row[at] ?? 0
 const requestsOf = (row: Uint32Array, at: number): number =>
   Math.max(get(row, at + STARTED), get(row, at + ENDED))
 
-/** In every measure, higher is worse. */
+/** Except for `requests`, each measure is from 0 to 1, and higher is worse. */
 const TRAFFIC = {
+  requests: requestsOf,
   unfinished: (row: Uint32Array, at: number) => 1 - get(row, at + ENDED) / requestsOf(row, at),
   quietness: (row: Uint32Array, at: number) => 1 - quieterBy(requestsOf(row, at)),
 }
 const OUTCOMES = {
+  requests: (row: Uint32Array, at: number) => get(row, at + READS),
   errors: (row: Uint32Array, at: number) => get(row, at + ERRORS) / get(row, at + READS),
   clientErrors: (row: Uint32Array, at: number) =>
     get(row, at + CLIENT_ERRORS) / get(row, at + READS),
@@ -158,21 +160,14 @@ export class Tally {
   }
 
   get traffic(): Traffic {
-    const table = this.#traffic
-    return { unfinished: table.samples('unfinished'), quietness: table.samples('quietness') }
+    return this.#traffic.samples()
   }
 
   /** Returns the outcomes of the requests that read a field, by default any changed one. */
   outcomes(field = this.#outcomes.length - 1): Outcomes {
     const table = this.#outcomes[field]
-    const none = { users: 0, sum: 0, squares: 0, max: 0 }
-    const of = (name: keyof Outcomes) => table?.samples(name) ?? { trial: none, control: none }
-    return {
-      errors: of('errors'),
-      clientErrors: of('clientErrors'),
-      redirects: of('redirects'),
-      slowness: of('slowness'),
-    }
+    // Only a tally that was decoded from damaged bytes can lack a field.
+    return table ? table.samples() : new Tally(0).outcomes()
   }
 
   get figures(): Figures {

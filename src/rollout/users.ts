@@ -1,6 +1,6 @@
 /** Counts for each user in a fixed amount of memory, and their totals for each group. */
 
-/** A value from 0 to 1 for the user whose counters start at `at`, or NaN if the user has none. */
+/** A value for the user whose counters start at `at`, or NaN if the user has none. */
 export type Measure = (counters: Uint32Array, at: number) => number
 
 /** The values of one measure in one group. Each user contributes one. */
@@ -28,7 +28,8 @@ const TOTALS = 8
  */
 export class UserTable<Name extends string> {
   readonly rows: Uint32Array
-  readonly #measures: readonly (readonly [Name, Measure])[]
+  readonly #names: readonly Name[]
+  readonly #measures: readonly Measure[]
   readonly #width: number
   readonly #capacity: number
   /** The `Samples` of the folded users for each measure, and then the number of users added. */
@@ -38,7 +39,8 @@ export class UserTable<Name extends string> {
   /** `memory` has all the state. Its offset and length must be multiples of 8. */
   constructor(memory: Uint8Array, counters: number, measures: Readonly<Record<Name, Measure>>) {
     const { buffer, byteOffset, byteLength } = memory
-    this.#measures = Object.entries(measures) as [Name, Measure][]
+    this.#names = Object.keys(measures) as Name[]
+    this.#measures = Object.values(measures)
     this.#width = KEY_WORDS + counters
     this.#totals = new Float64Array(buffer, byteOffset, TOTALS * this.#measures.length + 1)
     // Two thirds are for the rows, and the rest is for the bitmap.
@@ -64,7 +66,7 @@ export class UserTable<Name extends string> {
       }
       if (added > this.#capacity) return -1
     }
-    if (added >= this.#capacity) this.#fold(next)
+    if (added >= this.#capacity) this.#fold(next, this.#totals)
     this.#seen[bit >>> 3] = byte | (1 << (bit & 7))
     this.#totals[this.#totals.length - 1] = added + 1
     rows[next] = user
@@ -73,31 +75,32 @@ export class UserTable<Name extends string> {
     return next + KEY_WORDS
   }
 
-  samples(name: Name): Samples {
-    const { rows } = this
-    const index = this.#measures.findIndex(([known]) => known === name)
-    const measure = this.#measures[index]?.[1]
-    const totals = this.#totals.slice(TOTALS * index, TOTALS * (index + 1))
+  /** Returns the samples of each measure, over all users. */
+  samples(): Record<Name, Samples> {
+    const totals = this.#totals.slice()
     const end = Math.min(this.#added, this.#capacity) * this.#width
-    for (let at = 0; measure && at < end; at += this.#width)
-      include(totals, rows[at + 1] ? 4 : 0, measure(rows, at + KEY_WORDS))
+    for (let at = 0; at < end; at += this.#width) this.#fold(at, totals)
     const sample = (at: number): Sample => ({
       users: totals[at] ?? 0,
       sum: totals[at + 1] ?? 0,
       squares: totals[at + 2] ?? 0,
       max: totals[at + 3] ?? 0,
     })
-    return { trial: sample(4), control: sample(0) }
+    const samples = {} as Record<Name, Samples>
+    for (const [i, name] of this.#names.entries())
+      samples[name] = { control: sample(TOTALS * i), trial: sample(TOTALS * i + TOTALS / 2) }
+    return samples
   }
 
   get #added(): number {
     return this.#totals[this.#totals.length - 1] ?? 0
   }
 
-  #fold(at: number): void {
-    let totalsAt = this.rows[at + 1] ? 4 : 0
-    for (const entry of this.#measures) {
-      include(this.#totals, totalsAt, entry[1](this.rows, at + KEY_WORDS))
+  /** Adds the user whose row starts at `at` to `totals`. */
+  #fold(at: number, totals: Float64Array): void {
+    let totalsAt = this.rows[at + 1] ? TOTALS / 2 : 0
+    for (const measure of this.#measures) {
+      include(totals, totalsAt, measure(this.rows, at + KEY_WORDS))
       totalsAt += TOTALS
     }
   }

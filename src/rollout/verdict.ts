@@ -17,8 +17,11 @@ export const DEFAULTS = {
 const MEASURE_MS = 10_000
 /** The control group counts as silent after this long, or half the bake time if that is longer. */
 const SILENCE_MS = 60_000
-/** A promotion needs this many requests per required user, or a loss of half would not show. */
-const REQUESTS_PER_USER = 4
+/**
+ * The requests that each group needs for a promotion, so that a loss of half of them would show.
+ * A starter who lowers `minUsers` needs only its square.
+ */
+const MIN_REQUESTS = 150
 
 interface Field {
   readonly name: string
@@ -95,7 +98,7 @@ function silence({ denied, anonymous }: Tally): string {
 
 /** Returns what keeps any stage from passing, even if it shows no harm. */
 function missingControl(plan: Plan, tally: Tally, now: number): string | undefined {
-  if (tally.traffic.unfinished.control.users < 2)
+  if (tally.traffic.requests.control.users < 2)
     return `Waiting for requests from 2 users outside the trial.${uncounted(tally)}`
   if (now - tally.controlAt > Math.max(SILENCE_MS, plan.bakeMs / 2))
     return 'Requests are no longer being reported. Waiting for the next one.'
@@ -119,7 +122,7 @@ function missingEvidence(plan: Plan, tally: Tally, fields: readonly Field[]): st
       return `Most requests that read ${quote(name)} fail in both groups, which could hide any harm.`
   }
   for (const [group, where] of plan.ignore.includes('traffic') ? [] : groups) {
-    const requests = REQUESTS_PER_USER * plan.minUsers - tally.requests[group]
+    const requests = Math.min(MIN_REQUESTS, plan.minUsers ** 2) - tally.requests[group]
     if (requests > 0) return `Waiting for ${count(requests, 'more request')} ${where}.`
   }
   return undefined
