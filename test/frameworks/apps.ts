@@ -11,7 +11,7 @@ export interface App {
   readonly files: Readonly<Record<string, string>>
   /** The `build` script in package.json, if a tool runs it. */
   readonly build?: string
-  /** Paths whose code throws if the banner is `Broken`. Some would still respond with 200. */
+  /** Paths that throw if `config.get()` has the banner `Broken`. Some still respond with 200. */
   readonly fragile: readonly string[]
   readonly controls?: readonly Control[]
 }
@@ -70,8 +70,9 @@ const SVELTEKIT = {
 export const GET = ({ request }) => probe(request)`,
     'src/routes/static/+page.js': 'export const prerender = true',
     'src/routes/static/+page.svelte': '<p>Prerendered</p>',
-    'src/routes/fragile/+page.server.js': `export function load({ locals }) {
-  if (locals.settings.banner === 'Broken') throw new Error('broken')
+    'src/routes/fragile/+page.server.js': `import { config } from '../../../lib/quorate.server.js'
+export async function load() {
+  if ((await config.get()).banner === 'Broken') throw new Error('broken')
 }`,
     'src/routes/fragile/+page.svelte': '<p>Fragile</p>',
   },
@@ -92,9 +93,9 @@ const handle = createRequestHandler(() => import('virtual:react-router/server-bu
 export default { fetch: (request) => handle(request) }`,
       'app/routes.js': `export default [{ index: true, file: 'routes/home.jsx' },
   { path: 'probe', file: 'routes/probe.js' }, { path: 'fragile', file: 'routes/fragile.jsx' }]`,
-      'app/routes/fragile.jsx': `import { settingsContext } from '../settings.server.js'
-export function loader({ context }) {
-  if (context.get(settingsContext).banner === 'Broken') throw new Error('broken')
+      'app/routes/fragile.jsx': `import { config } from '../../lib/quorate.server.js'
+export async function loader() {
+  if ((await config.get()).banner === 'Broken') throw new Error('broken')
   return null
 }
 export default () => <p>Fragile</p>`,
@@ -118,8 +119,9 @@ export const prerender = false
 ---
 <p>Sent first</p><Late />`,
       'src/Late.astro': `---
+import { config } from '../lib/quorate.server.js'
 await new Promise((resolve) => setTimeout(resolve, 10))
-if (Astro.locals.settings.banner === 'Broken') throw new Error('broken')
+if ((await config.get()).banner === 'Broken') throw new Error('broken')
 ---
 <p>Fragile</p>`,
     },
@@ -167,10 +169,10 @@ export default defineCloudflareConfig()`,
         'export default function Layout({ children }) { return <html><body>{children}</body></html> }',
       'app/probe/route.js': `import { probe } from '../../lib/probe.server.js'
 export const GET = (request) => probe(request)`,
-      'app/fragile/page.jsx': `import { withSettings } from '../../lib/quorate.server.js'
+      'app/fragile/page.jsx': `import { config, withSettings } from '../../lib/quorate.server.js'
 export default function Fragile() {
-  return withSettings(({ banner }) => {
-    if (banner === 'Broken') throw new Error('broken')
+  return withSettings(async () => {
+    if ((await config.get()).banner === 'Broken') throw new Error('broken')
     return <p>Fragile</p>
   })
 }`,

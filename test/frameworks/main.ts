@@ -115,11 +115,12 @@ async function checkRefresh(project: Project, server: Server): Promise<void> {
 async function checkRollout(project: Project, server: Server, paths: readonly string[]) {
   const cli = await cliFor(project, server)
   await cli('quorate cache-lifetime 5s')
-  const rollout = cli('quorate config rollout shop/ banner=Broken --stages 50 --bake 10s', 1)
+  const rollout = cli('quorate config set shop/ banner=Broken --rollout --stages 50 --json', 6)
   const ended = rollout.catch(() => {}).then(() => true)
   for (let i = 0; !(await Promise.race([ended, sleep(50)])); i++)
     for (const path of paths) await server.send(path, { 'cf-connecting-ip': `192.0.2.${i % 256}` })
-  assert.match(await rollout, /Aborted: at 50%, trial (\d+) of \1 failed .* control 0 of/)
+  const { trial, control } = JSON.parse(/^\{"state":"aborted".*/m.exec(await rollout)?.[0] ?? '')
+  assert.deepEqual([trial.error_ppm, control.error_ppm ?? 0], [1_000_000, 0])
 }
 
 /** A plain Worker in another folder, with the same binding. */
