@@ -10,7 +10,7 @@ import { APP, DEFAULTS, rejectedPaths, setUp } from './config-fixture.ts'
 
 useJumpingClock()
 // Every test's cluster has the same ID.
-beforeEach(resetCaches)
+beforeEach(() => resetCaches())
 
 test('a promotion stores the change, and the client sees it at once', async () => {
   const { config, network } = setUp(APP, { isCached: true })

@@ -10,7 +10,7 @@ import type { ConfigDefinition, ConfigSnapshot, Frozen } from './types.ts'
 import { Choice, objectOf } from './values.ts'
 import type { ConfigTarget } from './writer.ts'
 
-/** The cluster's limits on a rollout. A reader ignores a trial that exceeds them. */
+/** A reader ignores a trial that exceeds these bounds. The cluster's limits are within them. */
 const MAX_PERCENT = 50
 const MAX_CHANGES = 16
 const MAX_BYTES = 32 * 1024

@@ -172,7 +172,7 @@ export interface ConfigRolloutOptions extends CallOptions {
   readonly bakeSeconds?: number | undefined
   /** The time after which the cluster aborts a rollout that is still running. Defaults to a day. */
   readonly deadlineSeconds?: number | undefined
-  /** How many users of each group must read each changed field before a promotion. */
+  /** How many users of each group must read each changed field: at least 2. Defaults to 15. */
   readonly minUsers?: number | undefined
   /** The signals that the change is meant to move, and that therefore do not count as harm. */
   readonly ignore?: readonly ('errors' | '4xx' | 'redirects' | 'latency' | 'traffic')[] | undefined

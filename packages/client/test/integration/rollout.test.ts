@@ -54,13 +54,15 @@ afterAll(() => miniflare.dispose())
 const configOf = (name: string) =>
   q.config(defineConfig(`shop/${name}/`, { entries: z.string(), fallback: {} }))
 
-/** Requests `path` as new users until `isDone`, and returns the distinct responses. */
+/** Requests `path` as new users until `isDone`, and returns the app's distinct responses. */
 async function visit(app: string, path: string, isDone: (seen: Served[]) => Promise<boolean>) {
   const { origin } = await miniflare.unsafeGetDirectURL(app)
   const seen = new Map<string, Served>()
   for (let user = 0; user % 10 !== 0 || !(await isDone([...seen.values()])); user++) {
-    const text = await (await fetch(`${origin}/${path}&user=${user}`)).text()
-    seen.set(text, JSON.parse(text))
+    const response = await fetch(`${origin}/${path}&user=${user}`)
+    const text = await response.text()
+    if (response.headers.get('content-type') === 'application/json')
+      seen.set(text, JSON.parse(text))
     await sleep(20)
   }
   return [...seen.values()].sort((a, b) => Number(a.isTrial) - Number(b.isTrial))
@@ -79,9 +81,17 @@ test.concurrent.each([
 })
 
 test.concurrent('without AsyncLocalStorage, only the argument has the candidate', async () => {
-  await configOf('legacy').rollout({ mode: 'new' }, { ...FAST, bakeSeconds: 3600 })
+  await configOf('legacy').rollout({ mode: 'new' }, { ...FAST, minUsers: 100_000 })
   expect(await visit('legacy', 'legacy?clone', async (seen) => seen.length > 1)).toEqual([
     { isTrial: false, mode: 'none', clone: {} },
     { isTrial: true, mode: 'none', clone: { mode: 'new' } },
   ])
+})
+
+test('the cluster learns of requests that are killed before their first await', async () => {
+  const config = configOf('killed')
+  await config.rollout({ mode: 'new' }, FAST)
+  await visit('app', 'killed?exit', async () => !!(await config.getRollout())?.revision)
+  const reason = expect.stringContaining('did not finish')
+  expect(await config.getRollout()).toMatchObject({ state: 'aborted', reason })
 })
