@@ -4,13 +4,13 @@
  */
 import { join, resolve } from 'node:path'
 import { type Client, connect } from '@quorate/client'
-import { CANDIDATE_KEY } from '@quorate/client/internal'
 import * as rpc from '@quorate/client/rpc'
 import type { Page } from 'playwright-core'
 import * as z from 'zod'
 import { SCHEMA_KEY_PREFIX } from '../../../src/schema/index.ts'
 import { launchBrowser } from '../../../test/harness/browser.ts'
 import { launch, root, temporaryDir, waitForUrl } from '../../../test/harness/processes.ts'
+import { reachStage, report } from '../test/integration/traffic.ts'
 
 const PASSWORD = 'screenshots'
 const CLUSTER = ['--regions', 'weur,enam,apac', '--replicas', 'oc', '--rtt', 'world:weur']
@@ -90,6 +90,8 @@ const WRITES = [
   ['kenji', 'config/rate-limits', limits(1200), 'Raise the limit for the sale'],
 ] as const
 
+const bytes = (text: string) => new TextEncoder().encode(text)
+
 async function clientOf(url: string, name: string): Promise<Client> {
   const anonymous = connect({ url })
   const { token } = await anonymous.call(rpc.Authenticate, { name, password: PASSWORD })
@@ -98,7 +100,6 @@ async function clientOf(url: string, name: string): Promise<Client> {
 
 async function seed(url: string): Promise<void> {
   const admin = connect({ url })
-  const bytes = (text: string) => new TextEncoder().encode(text)
   await admin.call(rpc.RoleAdd, { name: 'editor' })
   for (const folder of ['config', 'flags', 'shop', 'tenants']) {
     const range = { key: bytes(`${folder}/`), range_end: bytes(`${folder}0`) }
@@ -120,23 +121,42 @@ async function seed(url: string): Promise<void> {
     await (await clientOf(url, user)).put(key, value, { message })
 }
 
-/** Writes what `quorate config rollout` and an app would have written by the second stage. */
-async function startRollout(url: string): Promise<void> {
+/** Takes a change from its review to its second stage, and then makes it fail. */
+async function captureRollout(page: Page, url: string): Promise<void> {
+  const button = (name: string) => page.getByRole('button', { name, exact: true })
+  await page.goto(`${url}/ui#/config/shop/`)
+  await button('Discard').click()
+  await page.getByRole('textbox', { name: 'Discount' }).fill('25')
+  await button('Review and save').click()
+  await capture(page, 'review')
+  await page.getByText('Rollout options').click()
+  await capture(page, 'options')
+  await button('Cancel').click()
+  await button('Discard').click()
   const q = await clientOf(url, 'maria')
-  const key = `shop/${CANDIDATE_KEY}`
-  const fields = await q.getAll({ prefix: 'shop/' })
-  const base = { revision: String(fields.revision), fields: fields.length }
-  const set = { checkout: 'express', freeShipping: 35 }
-  const lease = await q.lease(600)
-  const messages = ['Start rollout: Try the express checkout', 'Roll out to 1%', 'Roll out to 10%']
-  for (const [stage, message] of messages.entries()) {
-    const candidate = { set, reset: [], stages: [0, 1, 10, 50], stage, rate: 50, base }
-    await q.put(key, JSON.stringify(candidate), { lease, message })
-  }
-  const entry = await q.get(key)
-  const id = { key: entry?.keyBytes, create_revision: entry?.createRevision, stage: 2 }
-  for (let i = 0; i < 400; i++)
-    await q.call(rpc.ReportOutcome, { ...id, trial: i % 5 === 0, failed: i % 101 === 0 })
+  await q.call(rpc.StartRollout, {
+    prefix: bytes('shop/'),
+    changes: [
+      { field: 'checkout', value: bytes('"express"') },
+      { field: 'freeShipping', value: bytes('35') },
+    ],
+    message: 'Try the express checkout',
+    stages: [10, 50],
+  })
+  await reachStage(q, 'shop/', 10)
+  await report(q, 'shop/', { trial: false, users: 104, ms: 84 })
+  await report(q, 'shop/', { trial: true, users: 12, ms: 84 })
+  await page.reload()
+  await page.getByRole('row', { name: 'Users sampled 12' }).waitFor()
+  await capture(page, 'rollout')
+  await button('Promote…').click()
+  await capture(page, 'promote')
+  await button('Cancel').click()
+  await report(q, 'shop/', { trial: true, users: 20, outcome: 'ERROR' })
+  await page.getByText('Confirmed: ').waitFor()
+  await capture(page, 'aborted')
+  await page.goto(`${url}/ui#/changes/shop/`)
+  await capture(page, 'result')
 }
 
 async function capture(page: Page, name: string): Promise<void> {
@@ -173,11 +193,7 @@ try {
     await page.getByText(text).filter({ visible: true }).first().waitFor()
     await capture(page, name)
   }
-  await startRollout(url)
-  await page.goto(`${url}/ui#/config/shop/`)
-  await page.getByRole('button', { name: 'Discard' }).click()
-  await page.getByText('1 of 80').waitFor()
-  await capture(page, 'rollout')
+  await captureRollout(page, url)
 } finally {
   await browser.close()
   for (const cleanUp of cleanUps) await cleanUp()

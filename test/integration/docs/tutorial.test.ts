@@ -52,7 +52,7 @@ async function turnOnSale(page: Page, url: string): Promise<void> {
   await page.goto(url)
   await page.getByRole('switch', { name: /sale/i }).click()
   await page.getByRole('button', { name: 'Review and save' }).click()
-  await page.getByRole('button', { name: 'Save', exact: true }).click()
+  await page.getByRole('button', { name: 'Apply now' }).click()
 }
 
 test('the tutorial works from start to finish', { timeout: 900_000 }, async () => {

@@ -1,6 +1,5 @@
 /** The keys that a revision or a rollback changes, with their old and new values. */
 import type { Change } from '@quorate/client'
-import { CANDIDATE_KEY } from '@quorate/client/internal'
 import { ArrowRight } from 'lucide'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
@@ -9,7 +8,7 @@ import { Icon } from '../parts/icon.tsx'
 import { Badge } from '../parts/layout.tsx'
 import { hrefOf } from '../router.ts'
 import { Diff } from './diff.tsx'
-import { changedRollout, describeRollout } from './rollouts.ts'
+import { isResultKey } from './rollouts.tsx'
 import { shortKey } from './scope.ts'
 
 const TONES = { create: 'good', update: 'accent', delete: 'danger' } as const
@@ -46,18 +45,6 @@ export function ChangeList({ changes, first, compact, hidesKeys, actionFor }: Ch
     <>
       {changes.slice(0, shown).map((change) => {
         const [key, kind] = [toRaw(change.keyBytes), kindOf(change)]
-        const rollout = !hidesKeys && changedRollout(change)
-        if (rollout) {
-          const prefix = key.slice(0, -CANDIDATE_KEY.length)
-          return (
-            <div key={key} class="key-line">
-              <Badge>{kind === 'delete' ? 'end rollout' : 'rollout'}</Badge>
-              <a class="mono" href={hrefOf({ page: 'config', prefix, query: '' })}>
-                {shortKey(prefix)} {describeRollout(rollout)}
-              </a>
-            </div>
-          )
-        }
         const [from, to] = [change.previous?.value ?? null, change.entry?.value ?? null]
         const [before, after] = [inlineText(from), inlineText(to)]
         const isInline = before !== null && after !== null && before !== after
@@ -87,7 +74,7 @@ export function ChangeList({ changes, first, compact, hidesKeys, actionFor }: Ch
               </div>
               {actionFor?.(key)}
             </div>
-            {!compact && !isInline && <Diff from={from} to={to} />}
+            {!compact && !isInline && !isResultKey(key) && <Diff from={from} to={to} />}
           </div>
         )
       })}

@@ -7,7 +7,6 @@ import { describeError } from '../parts/describe-error.ts'
 import { type LoadFailure, useRetry } from '../parts/retry.ts'
 import { hasReason } from '../reason.ts'
 import type { Session } from '../session.ts'
-import { changedRollout } from './rollouts.ts'
 
 /** The minimum time between two updates, in milliseconds. */
 const REFRESH_MS = 1000
@@ -24,12 +23,8 @@ export interface Filter {
   readonly showsLeased: boolean
 }
 
-function matches({ user, message, changes }: HistoryRevision, filter: Filter): boolean {
-  const isShown = (change: Change) =>
-    change.entry?.lease === 0n ||
-    change.previous?.lease === 0n ||
-    // An update of a candidate without a message only adjusts the sampling.
-    ((message !== null || (change.entry?.version ?? 0) <= 1) && changedRollout(change))
+function matches({ user, changes }: HistoryRevision, filter: Filter): boolean {
+  const isShown = ({ entry, previous }: Change) => entry?.lease === 0n || previous?.lease === 0n
   return (
     (user ?? '').toLowerCase().includes(filter.author.toLowerCase()) &&
     (filter.showsLeased || changes.some(isShown))

@@ -1,8 +1,8 @@
 /** One revision: who made it, when and why, what it changed, and the ways to undo it. */
 import type { HistoryRevision } from '@quorate/client'
-import { History, type IconNode, Pencil, TimerOff, Undo2 } from 'lucide'
+import { FlaskConical, History, type IconNode, Pencil, TimerOff, Undo2 } from 'lucide'
 import { useMemo } from 'preact/hooks'
-import { formatKeyCount, previewValue, type Raw, rawOf, toRaw } from '../keys/raw.ts'
+import { formatKeyCount, formatMessage, type Raw, rawOf, toRaw } from '../keys/raw.ts'
 import { Icon } from '../parts/icon.tsx'
 import { Menu } from '../parts/menu.tsx'
 import { RelativeTime } from '../parts/relative-time.tsx'
@@ -10,7 +10,7 @@ import { hrefOf } from '../router.ts'
 import type { Session } from '../session.ts'
 import { ChangeList, kindOf } from './change-list.tsx'
 import type { RollbackTarget } from './rollback-dialog.tsx'
-import { changedRollout } from './rollouts.ts'
+import { isResultKey, Result, type RolloutResult, resultOf } from './rollouts.tsx'
 import { commonScope, isEverything, mayRestore, type Scope, shortKey } from './scope.ts'
 
 const VERBS = { create: 'Created', update: 'Updated', delete: 'Deleted' }
@@ -20,13 +20,7 @@ const ICONS: Readonly<Record<HistoryRevision['cause'], IconNode>> = {
   leaseExpired: TimerOff,
   leaseRevoked: TimerOff,
 }
-const ROLLOUT_SUMMARIES = {
-  request: 'Changed a rollout',
-  leaseExpired: 'Rollout expired',
-  leaseRevoked: 'Rollout canceled',
-}
 const FIRST_CHANGES = { compact: 1, list: 3, page: 20 }
-const MAX_MESSAGE_BYTES = 1024
 
 interface RevisionProps {
   readonly session: Session
@@ -42,11 +36,12 @@ export function Revision(props: RevisionProps) {
   const { session, entry, keys, compactRevision, layout, onRollback } = props
   const { revision, time, user, message, cause, truncated } = entry
   // Every update of the timeline reads the same changes again. Keep them, and so their diffs.
-  const [changes, listed] = useMemo(() => {
-    // A rollout's candidate cannot be restored, and a promotion shows its fields instead.
-    const changes = entry.changes.filter((change) => 'key' in keys || !changedRollout(change))
-    return [changes, changes.length > 0 ? changes : entry.changes] as const
-  }, [revision, compactRevision, entry.changes.length])
+  const { results, listed, changes } = useMemo(
+    () => splitChanges(entry),
+    [revision, compactRevision, entry.changes.length],
+  )
+  // A direct write that ends a rollout has its own message. The cluster's repeats the reason.
+  const rollout = results.find(({ state }) => message?.startsWith(`Rollout ${state}`))
   const isCompact = layout === 'compact'
   // A rollback cannot bring back the keys of a lease.
   const isUndoable =
@@ -83,16 +78,18 @@ export function Revision(props: RevisionProps) {
         <Icon of={Undo2} />
       </button>
     )
-  const summary = summarize({ ...entry, changes }, 'key' in keys)
-  const hasSummary = message !== null && (cause !== 'request' || changes.length > 1)
+  const summary = summarize({ ...entry, changes: listed }, 'key' in keys)
+  const hasSummary = message !== null && !rollout && (cause !== 'request' || changes.length > 1)
   return (
     <article class="revision">
       <span class={`cause tone-${cause === 'rollback' ? 'warning' : 'neutral'}`}>
-        <Icon of={ICONS[cause]} />
+        <Icon of={rollout ? FlaskConical : ICONS[cause]} />
       </span>
       <header>
         <div>
-          <p class="subject">{message === null ? summary : formatMessage(message)}</p>
+          <p class="subject">
+            {rollout ? titleOf(rollout) : message === null ? summary : formatMessage(message)}
+          </p>
           <p class="byline">
             {user !== null && <bdi>{shortKey(rawOf(user))}</bdi>}
             {time !== null &&
@@ -117,12 +114,20 @@ export function Revision(props: RevisionProps) {
         )}
       </header>
       <ChangeList
-        changes={listed}
-        first={FIRST_CHANGES[layout]}
+        changes={rollout && isCompact ? [] : listed}
+        first={FIRST_CHANGES[rollout ? 'page' : layout]}
         compact={isCompact}
         hidesKeys={'key' in keys}
         actionFor={(key) => !isCompact && isUndoable && changes.length > 1 && undoKey(key)}
       />
+      {results.map((result) => (
+        <Result
+          key={result.prefix}
+          result={result}
+          compact={isCompact}
+          isOwn={result === rollout}
+        />
+      ))}
       {truncated && !isCompact && (
         <p class="hint">
           This revision is too large to list in full. An undo may miss the keys that are not listed.
@@ -133,6 +138,19 @@ export function Revision(props: RevisionProps) {
   )
 }
 
+/** Separates the results of rollouts from the changes to list, and from those that can be undone. */
+function splitChanges({ changes }: HistoryRevision) {
+  return {
+    results: changes.flatMap((change) => resultOf(change) ?? []),
+    listed: changes.filter((change) => !resultOf(change)),
+    changes: changes.filter(({ keyBytes }) => !isResultKey(toRaw(keyBytes))),
+  }
+}
+
+function titleOf({ state, message }: RolloutResult): string {
+  return `Rollout ${state}${message && `: ${formatMessage(message)}`}`
+}
+
 function nameOf(keys: Scope): string {
   return 'key' in keys ? 'this key' : shortKey(keys.prefix)
 }
@@ -140,20 +158,13 @@ function nameOf(keys: Scope): string {
 function summarize(entry: HistoryRevision, isOneKey: boolean): string {
   const { cause, changes, truncated } = entry
   if (cause === 'rollback') return `Rolled back to revision ${entry.restoredRevision}`
-  // Only a rollout's candidate has changed.
-  if (changes.length === 0 && !truncated) return ROLLOUT_SUMMARIES[cause]
   if (cause === 'leaseExpired') return 'Lease expired'
   if (cause === 'leaseRevoked') return 'Lease revoked'
+  if (changes.length === 0 && !truncated) return 'Ended a rollout'
   const [kind, other] = new Set(changes.map(kindOf))
   const verb = kind === undefined || other !== undefined ? 'Changed' : VERBS[kind]
   if (isOneKey) return `${verb} this key`
   return `${verb} ${truncated ? 'more than ' : ''}${formatKeyCount(changes.length)}`
-}
-
-/** Returns one line of text, with invisible characters escaped. */
-export function formatMessage(message: string): string {
-  const line = message.replace(/[\t\n\r]+/g, ' ')
-  return previewValue(new TextEncoder().encode(line), MAX_MESSAGE_BYTES)
 }
 
 function formatTime(time: number): string {

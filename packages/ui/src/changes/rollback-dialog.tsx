@@ -1,13 +1,13 @@
 /** Previews a rollback, and makes only the changes that the preview listed. */
 import type { RollbackResult } from '@quorate/client'
 import { useEffect, useState } from 'preact/hooks'
-import { rawOf } from '../keys/raw.ts'
+import { endsRollout } from '../config/trial.ts'
+import { rawOf, toRaw } from '../keys/raw.ts'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { hasReason } from '../reason.ts'
 import type { Session } from '../session.ts'
 import { ChangeList, kindOf } from './change-list.tsx'
-import { changedRollout, useRollout } from './rollouts.ts'
 import { describeScope, type Scope, toClientKeys } from './scope.ts'
 import { describeSkipped, Skipped } from './skipped.tsx'
 import { trackChange } from './track-change.tsx'
@@ -28,6 +28,13 @@ export interface RollbackDialogProps extends RollbackTarget {
 interface Preview extends RollbackResult {
   /** The last revision that changed one of the keys. */
   readonly newest: bigint
+  readonly endsRollout: keyof typeof WARNINGS
+}
+
+const WARNINGS = {
+  yes: 'This ends the rollout that is in progress, even if the values stay the same.',
+  maybe: 'If a rollout is trying one of these keys, this ends it.',
+  no: null,
 }
 
 export function RollbackDialog({ session, keys, revision, isUndo, onClose }: RollbackDialogProps) {
@@ -37,15 +44,15 @@ export function RollbackDialog({ session, keys, revision, isUndo, onClose }: Rol
   const { client } = session
   const range = toClientKeys(keys)
   const undone = revision + 1n
-  // Restoring a single field ends a rollout too, although its candidate is not in the preview.
-  const folder = 'key' in keys ? keys.key.slice(0, keys.key.lastIndexOf('/') + 1) : keys.prefix
-  const rollout = useRollout(session, folder)
   const load = async () => {
     try {
       const result = await client.rollback(range, revision, { dryRun: true })
       const options = { limit: 1, keysOnly: true, maxRevision: result.revision }
       const { revisions } = await client.history(range, options)
-      setPreview({ ...result, newest: revisions[0]?.revision ?? 0n })
+      const changed = result.changes.map(({ keyBytes }) => toRaw(keyBytes))
+      // A rollback is how an incident ends, so it must not depend on this check.
+      const ends = await endsRollout(session, keys, changed).catch(() => 'maybe' as const)
+      setPreview({ ...result, newest: revisions[0]?.revision ?? 0n, endsRollout: ends })
     } catch (thrown) {
       setError(explain(thrown))
     }
@@ -67,7 +74,9 @@ export function RollbackDialog({ session, keys, revision, isUndo, onClose }: Rol
       throw new Error('Nothing was restored, because a key has changed. Review the new preview.')
     }
   }
-  const isReady = preview?.changed === true
+  const hasChanges = preview !== null && preview.changes.length > 0
+  const warning = preview && WARNINGS[preview.endsRollout]
+  const isReady = hasChanges || warning !== null
   return (
     <ConfirmDialog
       title={isUndo ? `Undo revision ${undone}` : `Restore revision ${revision}`}
@@ -82,25 +91,23 @@ export function RollbackDialog({ session, keys, revision, isUndo, onClose }: Rol
           {isUndo ? `just before revision ${undone}` : `just after revision ${revision}`}. It
           creates a new revision, so the history is kept.
         </p>
-        {isReady && isUndo && preview.newest > undone && (
+        {hasChanges && isUndo && preview.newest > undone && (
           <p class="caution">
             This also undoes the later changes to {'key' in keys ? 'this key' : 'all of these keys'}
             , up to revision {String(preview.newest)}.
           </p>
         )}
-        {isReady && (rollout || preview.changes.some(changedRollout)) && (
-          <p class="caution">This ends the rollout that is in progress.</p>
-        )}
+        {warning && <p class="caution">{warning}</p>}
         {error !== null && <Failure>{error}</Failure>}
         {preview === null && error === null && <p class="hint">Loading the preview…</p>}
         {preview && <Skipped keys={preview.skipped.map(rawOf)} />}
-        {preview?.changed === false && (
+        {preview && !hasChanges && (
           <p class="note">
             There is nothing to restore
             {preview.skipped.length === 0 && ', because that is the current state'}.
           </p>
         )}
-        {isReady && (
+        {hasChanges && (
           <>
             <h3>{countChanges(preview)}</h3>
             <div class="planned">

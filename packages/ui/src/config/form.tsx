@@ -1,8 +1,8 @@
 /** The form of one prefix. */
 import { isFieldName } from '@quorate/client/internal'
+import type { Rejection } from '@quorate/client/rpc'
 import { Lock } from 'lucide'
-import { useLayoutEffect, useState } from 'preact/hooks'
-import { useRollout } from '../changes/rollouts.ts'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { covers, spanOfScope } from '../changes/scope.ts'
 import { useDraft } from '../keys/drafts.ts'
 import { type Raw, rawOf } from '../keys/raw.ts'
@@ -12,12 +12,13 @@ import { Icon } from '../parts/icon.tsx'
 import { Card } from '../parts/layout.tsx'
 import type { Session } from '../session.ts'
 import { FieldRow } from './field-row.tsx'
-import { type Edit, type Edits, type Field, fieldOf, isUnchanged } from './fields.ts'
+import { type Edit, type Edits, type Field, fieldOf, isUnchanged, modRevision } from './fields.ts'
 import { initialOf, isLocked, objectOf } from './json-text.ts'
 import { Records } from './records.tsx'
 import { countChanges, obstacleOf, Review, type ReviewProps } from './review.tsx'
 import { RolloutCard } from './rollout.tsx'
-import { type Configuration, textOf, useConfiguration } from './stored.ts'
+import { ABSENT, type Configuration, textOf, useConfiguration } from './stored.ts'
+import { type Trial, trialOf, useRollout } from './trial.ts'
 
 export interface FormProps {
   readonly session: Session
@@ -28,7 +29,10 @@ export interface FormProps {
 
 export function Form({ session, prefix, query }: FormProps) {
   const { config, failure, reload, onWritten } = useConfiguration(session, prefix)
-  const rollout = useRollout(session, prefix)
+  const { rollout, rejections, error, refresh } = useRollout(session, prefix)
+  const trial = trialOf(rollout)
+  const top = useRef<HTMLDivElement>(null)
+  const [hasStarted, setStarted] = useState(false)
   const [draft, setDraft] = useDraft<Edits>(session, 'form', prefix)
   const edits: Edits = draft ?? new Map()
   /** With `expected`, it leaves an edit alone that the user has changed since. */
@@ -43,7 +47,9 @@ export function Form({ session, prefix, query }: FormProps) {
   const edited = config ? [...edits.keys()].map((name) => fieldOf(config, edits, name)) : []
   // The user has restored the value, or someone else has made the same change.
   useLayoutEffect(() => {
-    for (const field of edited) if (isUnchanged(field)) update(field.name, null)
+    for (const field of edited)
+      if (isUnchanged(field) && (field.hasConflict || !field.edit?.endsTrial))
+        update(field.name, null)
   })
   const onSaved = (saved: readonly Field[], revision: bigint) => {
     for (const { name, text, edit } of saved) {
@@ -51,19 +57,39 @@ export function Form({ session, prefix, query }: FormProps) {
       onWritten(name, revision, text === null ? null : { value })
       update(name, null, edit)
     }
+    refresh()
+  }
+  const onRolledOut = (fields: readonly Field[]) => {
+    for (const { name, edit } of fields) update(name, null, edit)
+    refresh()
+    setStarted(true)
+  }
+  // The card is above the form, which may be long.
+  useLayoutEffect(() => {
+    if (!hasStarted || !trial) return
+    top.current?.scrollIntoView()
+    setStarted(false)
+  })
+  const onFailed = () => {
+    reload()
+    refresh()
   }
   return (
-    <div class="config-form">
+    <div ref={top} class="config-form">
+      {config && error !== null && (
+        <Failure>Rollouts and rejected values may be out of date. {error}</Failure>
+      )}
       {rollout && (
-        <RolloutCard key={rollout.entry.createRevision} {...{ session, rollout, prefix, config }} />
+        <RolloutCard key={rollout.id} {...{ session, rollout, prefix, config, refresh }} />
       )}
       {failure && <Failure>{failure.message}</Failure>}
       {config === null && failure === null && <p class="loading">Loading…</p>}
-      {config && <Fields {...{ session, prefix, query, config, edits, update }} />}
+      {config && (
+        <Fields {...{ session, prefix, query, config, edits, update, trial, rejections }} />
+      )}
       <SaveBar
-        {...{ session, prefix, edited, onSaved }}
-        endsRollout={rollout !== undefined}
-        onFailed={reload}
+        {...{ session, prefix, edited, trial, onSaved, onRolledOut, onFailed }}
+        onReview={refresh}
         onDiscard={() => setDraft(null)}
       />
     </div>
@@ -73,11 +99,24 @@ export function Form({ session, prefix, query }: FormProps) {
 interface FieldsProps extends FormProps {
   readonly config: Configuration
   readonly edits: Edits
+  readonly trial: Trial | undefined
+  readonly rejections: readonly Rejection[]
   readonly update: (name: Raw, edit: Edit | null) => void
 }
 
-function Fields({ session, prefix, query, config, edits, update }: FieldsProps) {
+function Fields(props: FieldsProps) {
+  const { session, prefix, query, config, edits, trial, rejections, update } = props
   const { schema } = config
+  // A rejection is about one value, which may have been replaced since the last poll.
+  const rejected = new Map(
+    rejections
+      .filter(
+        ({ field, mod_revision }) =>
+          mod_revision === modRevision(config.values.get(rawOf(field)) ?? ABSENT),
+      )
+      .map(({ field, reason }) => [rawOf(field), reason]),
+  )
+  const pinned = new Set([...rejected.keys(), ...(trial?.values?.keys() ?? [])])
   const declared = [...schema.fields.keys()].filter(isFieldName).map(rawOf)
   const mayEdit = (name: Raw) =>
     mayWrite(session, prefix + name) && covers(session.readable, { key: prefix + name })
@@ -96,6 +135,8 @@ function Fields({ session, prefix, query, config, edits, update }: FieldsProps) 
         mayEdit(name) && !isLocked(objectOf(schema.fields.get(textOf(name)) ?? schema.others))
       }
       isRequired={isRequired(name)}
+      trial={trial}
+      rejection={rejected.get(name)}
       onEdit={(edit) => update(name, edit)}
     />
   )
@@ -123,13 +164,18 @@ function Fields({ session, prefix, query, config, edits, update }: FieldsProps) 
       {declared.length === 0 && schema.others === null && (
         <p class="empty">This schema has no fields that you may read.</p>
       )}
-      <Records {...{ config, edits, query, rowOf }} onAdd={isReadOnly ? null : add} />
+      <Records {...{ config, edits, pinned, query, rowOf }} onAdd={isReadOnly ? null : add} />
     </>
   )
 }
 
-function SaveBar(props: Omit<ReviewProps, 'onClose'> & { readonly onDiscard: () => void }) {
-  const { edited, onDiscard } = props
+interface SaveBarProps extends Omit<ReviewProps, 'onClose'> {
+  readonly onReview: () => void
+  readonly onDiscard: () => void
+}
+
+function SaveBar(props: SaveBarProps) {
+  const { edited, onReview, onDiscard } = props
   const [isReviewing, setReviewing] = useState(false)
   // A write whose response was lost still arrives through the watch, and leaves nothing to save.
   useLayoutEffect(() => setReviewing(false), [edited.length === 0])
@@ -150,7 +196,10 @@ function SaveBar(props: Omit<ReviewProps, 'onClose'> & { readonly onDiscard: () 
               type="button"
               class="primary"
               disabled={obstacle !== null}
-              onClick={() => setReviewing(true)}
+              onClick={() => {
+                onReview()
+                setReviewing(true)
+              }}
             >
               Review and save
             </button>

@@ -1,4 +1,4 @@
-/** Shows a form's edits as one diff, and saves them in one transaction. */
+/** Shows a form's edits as one diff, and applies them in one transaction or rolls them out. */
 import { MAX_CHANGED_FIELDS } from '@quorate/client/internal'
 import { ArrowRight } from 'lucide'
 import { useMemo, useState } from 'preact/hooks'
@@ -7,11 +7,17 @@ import { trackChange } from '../changes/track-change.tsx'
 import { type Raw, shortName, toBytes } from '../keys/raw.ts'
 import { ConfirmDialog } from '../parts/dialog.tsx'
 import { Icon } from '../parts/icon.tsx'
+import { showToast } from '../parts/toast.tsx'
 import { clusterName, type Session } from '../session.ts'
 import { describeValue } from './field-row.tsx'
-import { type Field, modRevision } from './fields.ts'
-import { saveFields } from './save.ts'
+import { type Field, isUnchanged, modRevision } from './fields.ts'
+import { DEFAULT_OPTIONS, RolloutOptions } from './rollout-options.tsx'
+import { rollOutFields, saveFields } from './save.ts'
 import { textOf } from './stored.ts'
+import { mayInclude, type Trial } from './trial.ts'
+
+/** A message has at most 1,024 bytes, and a character up to three. */
+const MAX_REASON_CHARS = 330
 
 export const countChanges = ({ length }: readonly Field[], adjective = ''): string =>
   `${length} ${adjective}${length === 1 ? 'change' : 'changes'}`
@@ -31,37 +37,47 @@ export interface ReviewProps {
   readonly session: Session
   readonly prefix: Raw
   readonly edited: readonly Field[]
-  readonly endsRollout: boolean
+  readonly trial: Trial | undefined
   readonly onSaved: (saved: readonly Field[], revision: bigint) => void
+  readonly onRolledOut: (fields: readonly Field[]) => void
   /** The form's values or schema may be out of date. */
   readonly onFailed: () => void
   readonly onClose: () => void
 }
 
-export function Review({ session, prefix, onSaved, onFailed, onClose, ...props }: ReviewProps) {
-  // Live changes must not alter what the user is reviewing. The transaction detects them.
+export function Review(props: ReviewProps) {
+  const { session, prefix, trial, onSaved, onRolledOut, onFailed, onClose } = props
+  // Live changes must not alter what the user is reviewing. The cluster detects them.
   const [edited] = useState(props.edited)
   const [message, setMessage] = useState('')
-  const save = async () => {
-    const changes = edited.map(({ name, text, stored }) => ({
-      name: textOf(name),
-      text,
-      revision: modRevision(stored),
-    }))
-    try {
-      const revision = await saveFields(session.client, toBytes(prefix), changes, message)
-      onSaved(edited, revision)
-      trackChange(session, revision, `Saved ${countChanges(edited)}`)
-    } catch (error) {
-      onFailed()
-      throw error
-    }
+  const [options, setOptions] = useState(DEFAULT_OPTIONS)
+  const changes = edited.map(({ name, text, stored }) => ({
+    name: textOf(name),
+    text,
+    revision: modRevision(stored),
+  }))
+  const fail = (error: unknown) => {
+    onFailed()
+    throw error
+  }
+  const apply = async () => {
+    const revision = await saveFields(session.client, toBytes(prefix), changes, message).catch(fail)
+    onSaved(edited, revision)
+    trackChange(session, revision, `Saved ${countChanges(edited)}`)
+  }
+  const rollOut = async () => {
+    await rollOutFields(session.client, toBytes(prefix), changes, { ...options, message }).catch(
+      fail,
+    )
+    onRolledOut(edited)
+    showToast('Started the rollout. The change is not stored until it is promoted.')
   }
   return (
     <ConfirmDialog
       title={`Review ${countChanges(edited)}`}
-      action="Save"
-      onConfirm={save}
+      action="Apply now"
+      onConfirm={apply}
+      other={{ action: 'Roll out', isReady: trial === undefined, onConfirm: rollOut }}
       onClose={onClose}
     >
       <div class="rollback-preview">
@@ -74,7 +90,14 @@ export function Review({ session, prefix, onSaved, onFailed, onClose, ...props }
           )}
           the {clusterName} cluster.
         </p>
-        {props.endsRollout && <p class="caution">Saving ends the rollout that is in progress.</p>}
+        {edited.some(({ name }) => mayInclude(trial, name)) && (
+          <p class="caution">
+            {trial?.values
+              ? 'Applying this ends the rollout that is in progress, even if the value stays the same.'
+              : 'If the rollout that is in progress includes one of these fields, applying this ends it.'}{' '}
+            None of the rollout's changes are kept.
+          </p>
+        )}
         {/* biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users need to scroll it. */}
         <div class="planned" tabIndex={0}>
           {edited.map((field) => (
@@ -82,16 +105,35 @@ export function Review({ session, prefix, onSaved, onFailed, onClose, ...props }
           ))}
         </div>
       </div>
-      <label>
-        Reason (optional)
-        <input
-          autofocus
-          value={message}
-          placeholder="Shown in the history"
-          onInput={(event) => setMessage(event.currentTarget.value)}
-        />
-      </label>
+      <Reason value={message} onChange={setMessage} />
+      <div class="ways">
+        <p>
+          <b>Apply now</b> reaches every user within seconds. Use it for anything urgent.
+        </p>
+        <p>
+          <b>Roll out</b>{' '}
+          {trial
+            ? 'is not available until the rollout that is in progress has ended.'
+            : 'reaches only some users at first. The cluster may undo it, if it does harm or too few users try it.'}
+        </p>
+        {!trial && <RolloutOptions options={options} onChange={setOptions} />}
+      </div>
     </ConfirmDialog>
+  )
+}
+
+export function Reason(props: { readonly value: string; onChange: (value: string) => void }) {
+  return (
+    <label>
+      Reason (optional)
+      <input
+        autofocus
+        value={props.value}
+        maxLength={MAX_REASON_CHARS}
+        placeholder="Shown in the history"
+        onInput={(event) => props.onChange(event.currentTarget.value)}
+      />
+    </label>
   )
 }
 
@@ -113,7 +155,9 @@ export function FieldDiff({ field }: { readonly field: Field }) {
     <div class="key-change">
       <div class="bar field-diff">
         <b>{title}</b>
-        {isInline ? (
+        {isUnchanged(field) ? (
+          <span>Stays {isInline ? describe(stored.text) : 'as it is'}</span>
+        ) : isInline ? (
           <span class="inline-diff">
             <del>{describe(stored.text)}</del>
             <Icon of={ArrowRight} />
@@ -123,7 +167,7 @@ export function FieldDiff({ field }: { readonly field: Field }) {
           text === null && <span class="hint">{to ? 'Reset to default' : 'Removed'}</span>
         )}
       </div>
-      {!isInline && <Diff from={from} to={to} />}
+      {!isInline && !isUnchanged(field) && <Diff from={from} to={to} />}
     </div>
   )
 }

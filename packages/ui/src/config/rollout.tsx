@@ -1,179 +1,213 @@
-/** Shows a running rollout, and aborts it. Only the CLI drives one. */
-import { op } from '@quorate/client'
-import { abortMessage, START_MESSAGE } from '@quorate/client/internal'
-import { GetOutcomes, type StageOutcomes } from '@quorate/client/rpc'
+/** The card of a prefix's rollout: its progress while it runs, and its result afterwards. */
+import { EndRollout, type Rollout, type RolloutGroup } from '@quorate/client/rpc'
+import { CircleCheck, LoaderCircle } from 'lucide'
 import { useEffect, useMemo, useState } from 'preact/hooks'
-import { MAX_ROLLOUT_STAGES } from '../../../../src/limits/rollouts.ts'
-import { formatMessage } from '../changes/revision.tsx'
-import { changesOf, describeRollout, type Rollout } from '../changes/rollouts.ts'
-import { covers } from '../changes/scope.ts'
-import { trackChange } from '../changes/track-change.tsx'
-import { type Origin, readOrigins } from '../keys/origins.ts'
-import { type Raw, rawOf, shortName, toRaw } from '../keys/raw.ts'
+import { Figures, formatSummary } from '../changes/rollouts.tsx'
+import { formatMessage, type Raw, rawOf, toBytes } from '../keys/raw.ts'
 import { mayWrite } from '../keys/read.ts'
+import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
+import { Icon } from '../parts/icon.tsx'
 import { Card } from '../parts/layout.tsx'
-import { startPolling } from '../parts/polling.ts'
 import { RelativeTime } from '../parts/relative-time.tsx'
-import type { Session } from '../session.ts'
+import { type LoadFailure, useRetry } from '../parts/retry.ts'
+import { hrefOf } from '../router.ts'
+import { clusterURL, type Session } from '../session.ts'
 import { fieldOf } from './fields.ts'
-import { FieldDiff } from './review.tsx'
+import { FieldDiff, Reason } from './review.tsx'
 import type { Configuration } from './stored.ts'
+import { trialOf } from './trial.ts'
 
-const POLL_MS = 1500
-const MAX_FIELDS = 10
-/** A message has at most 1,024 bytes, and a character up to three. */
-const MAX_REASON_CHARS = 330
-const GROUPS = { trial: 'With the change', control: 'Without it' } as const
+const TITLES = {
+  RUNNING: 'Rollout in progress',
+  PROMOTED: 'Rollout promoted',
+  ABORTED: 'Rollout aborted',
+}
 
 interface Props {
   readonly session: Session
-  readonly rollout: Rollout
-}
-
-interface CardProps extends Props {
   readonly prefix: Raw
+  /** Its ID must not change. */
+  readonly rollout: Rollout
   /** Null if it has not loaded, or if the prefix has no schema. */
   readonly config: Configuration | null
+  readonly refresh: () => void
 }
 
-export function RolloutCard({ session, rollout, prefix, config }: CardProps) {
-  const { entry, stages, stage } = rollout
-  const [origin, setOrigin] = useState<Origin | null>()
-  const [isAborting, setAborting] = useState(false)
-  useEffect(() => {
-    readOrigins(session.client, [{ key: entry.keyBytes, modRevision: entry.createRevision }]).then(
-      ([found]) => setOrigin(found),
-      () => setOrigin(null),
+const figuresOf = (group: RolloutGroup | undefined) =>
+  group && {
+    users: group.users,
+    errorPpm: group.error_ppm,
+    clientErrorPpm: group.client_error_ppm,
+    redirectPpm: group.redirect_ppm,
+    latencyMs: group.latency_ms,
+  }
+
+export function RolloutCard(props: Props) {
+  const { session, prefix, rollout } = props
+  const { id, state, changes, user, message, reason, revision } = rollout
+  const isRunning = state === 'RUNNING'
+  const [ending, setEnding] = useState<'abort' | 'promote' | null>(null)
+  const storageKey = `quorate dismissed ${clusterURL} ${prefix}`
+  const identity = `${id} ${rollout.started_at}`
+  const [dismissed, setDismissed] = useState(() => localStorage.getItem(storageKey))
+  if (dismissed === identity) return null
+  const dismiss = () => {
+    localStorage.setItem(storageKey, identity)
+    setDismissed(identity)
+  }
+  const mayEnd =
+    changes.length > 0 && changes.every(({ field }) => mayWrite(session, prefix + rawOf(field)))
+  const actions = isRunning ? (
+    mayEnd && (
+      <>
+        <button type="button" onClick={() => setEnding('promote')}>
+          Promote…
+        </button>
+        <button type="button" class="danger" onClick={() => setEnding('abort')}>
+          Abort…
+        </button>
+      </>
     )
-  }, [session])
-  const changes = useMemo(() => {
-    // The old values are unknown.
-    if (config === null || !covers(session.readable, { prefix }))
-      return <p class="mono">{describeRollout(rollout)}</p>
-    const { first, left } = changesOf(rollout, MAX_FIELDS)
-    const fields = first.map(([name, text]) => ({
-      ...fieldOf(config, new Map(), rawOf(name)),
-      text,
-    }))
-    return [
-      fields.map((field) => <FieldDiff key={field.name} field={field} />),
-      left > 0 && <p class="hint">And {left.toLocaleString('en')} more</p>,
-    ]
-  }, [rollout, config])
-  const reason = origin?.message.replace(RegExp(`^${START_MESSAGE}(?:: |$)`), '')
-  const started = origin?.time && (
-    <>
-      Started <RelativeTime time={origin.time} />
-      {origin.user && ' by '}
-      <bdi>{origin.user && shortName(rawOf(origin.user))}</bdi>
-      {reason && `: ${formatMessage(reason)}`}
-    </>
-  )
-  const abort = mayWrite(session, toRaw(entry.keyBytes)) && (
-    <button type="button" class="danger" onClick={() => setAborting(true)}>
-      Abort…
+  ) : (
+    <button type="button" class="ghost" onClick={dismiss}>
+      Dismiss
     </button>
   )
+  const started = (
+    <>
+      Started <RelativeTime time={new Date(Number(rollout.started_at))} />
+      {user && ' by '}
+      <bdi>{formatMessage(user)}</bdi>
+      {message && `: ${formatMessage(message)}`}
+    </>
+  )
   return (
-    <Card title="Rollout in progress" description={started} actions={abort}>
-      <div class="rollout stack break">
-        {changes}
-        <ol aria-label="Stages">
-          {stages.slice(0, MAX_ROLLOUT_STAGES).map((percent, i) => (
-            <li key={i} aria-current={i === stage && 'step'}>
-              {i === 0 ? 'Measuring traffic' : `${percent}%`}
-            </li>
-          ))}
-          <li>Everyone</li>
-        </ol>
-        <p role="status">
-          <b>
-            {stage === 0
-              ? 'No user has the change yet.'
-              : `${stages[stage]}% of users get the change.`}
-          </b>{' '}
-          It is undone automatically if it makes more requests fail.
+    <Card title={TITLES[state]} description={started} actions={actions}>
+      <div class={`rollout stack break tone-${state === 'ABORTED' ? 'warning' : 'good'}`}>
+        <Changes {...props} />
+        {isRunning && <Stages rollout={rollout} />}
+        <p role="status" class={isRunning ? '' : 'verdict'}>
+          <b>{describeState(rollout)}</b> {formatMessage(reason)}
         </p>
-        {stage > 0 && <Outcomes key={stage} {...{ session, rollout }} />}
-        <p class="hint">The form shows the current values. Saving any field ends the rollout.</p>
+        <Figures trial={figuresOf(rollout.trial)} control={figuresOf(rollout.control)} />
+        {isRunning ? (
+          <p class="hint">
+            The cluster runs this rollout, so you can close the page. It undoes the change if it
+            finds harm, or has too little evidence by {formatDeadline(rollout)}.
+          </p>
+        ) : (
+          <Settled {...{ session, revision }} />
+        )}
       </div>
-      {isAborting && <Abort {...{ session, rollout }} onClose={() => setAborting(false)} />}
+      {ending && <End {...props} promote={ending === 'promote'} onClose={() => setEnding(null)} />}
     </Card>
   )
 }
 
-/** A bar chart of both groups' failure rates. The stage must not change. */
-function Outcomes({ session, rollout: { entry, stage } }: Props) {
-  const [outcomes, setOutcomes] = useState<StageOutcomes>()
-  const [error, setError] = useState<string | null>(null)
-  useEffect(() => {
-    const request = { key: entry.keyBytes, create_revision: entry.createRevision }
-    const poll = async () =>
-      setOutcomes((await session.client.call(GetOutcomes, request)).stages[stage])
-    return startPolling(poll, POLL_MS, setError)
-  }, [session])
-  const rows = (['trial', 'control'] as const).map((group) => {
-    const failures = outcomes?.[`${group}_failures`] ?? 0
-    const total = failures + (outcomes?.[`${group}_successes`] ?? 0)
-    return { group, failures, total, percent: (100 * failures) / (total || 1) }
-  })
-  const top = [5, 25].find((end) => rows.every(({ percent }) => percent <= end)) ?? 100
+const formatDeadline = ({ deadline }: Rollout) =>
+  new Date(Number(deadline)).toLocaleString('en', { dateStyle: 'medium', timeStyle: 'short' })
+
+function describeState({ state, percent }: Rollout): string {
+  if (state === 'PROMOTED') return 'The change was stored for everyone.'
+  if (state === 'ABORTED') return 'The trial was undone.'
+  return percent === 0 ? 'No user has the change yet.' : `${percent}% of users get the change.`
+}
+
+function Changes({ rollout, config }: Props) {
+  const values = trialOf(rollout)?.values
+  const stored = [...(values?.keys() ?? [])].map((name) => config?.values.get(name)?.revision)
+  // Every poll returns the same values again. Keep them, and so their diffs.
+  const fields = useMemo(
+    () =>
+      config &&
+      values &&
+      [...values].map(([name, text]) => ({ ...fieldOf(config, new Map(), name), text })),
+    [config, stored.join(), stored.length],
+  )
+  if (rollout.changes.length === 0)
+    return <p class="hint">You may not read all of its fields, so the details are hidden.</p>
+  if (!fields) return <p class="mono">{formatSummary(rollout.summary)}</p>
   return (
-    <figure>
-      <figcaption class="hint">Failed requests in a sample of this stage</figcaption>
-      {rows.map(({ group, failures, total, percent }) => (
-        <p key={group} class={`tone-${group === 'trial' ? 'accent' : 'neutral'}`}>
-          {GROUPS[group]}{' '}
-          <span class="number">
-            {total === 0 ? 'No requests yet' : `${percent.toFixed(1)}% (${failures} of ${total})`}
-          </span>
-          <svg aria-hidden="true">
-            <rect width={`${(100 * percent) / top}%`} height="100%" />
-          </svg>
-        </p>
+    <>
+      {fields.map((field) => (
+        <FieldDiff key={field.name} field={field} />
       ))}
-      <p class="hint" aria-hidden="true">
-        0% <span>{top}%</span>
-      </p>
-      {error !== null && <Failure>These counts are out of date. {error}</Failure>}
-    </figure>
+    </>
   )
 }
 
-function Abort({ session, rollout: { entry }, onClose }: Props & { readonly onClose: () => void }) {
-  const [reason, setReason] = useState('')
-  const abort = async () => {
-    const { succeeded, revision } = await session.client
-      .txn()
-      .if(op.compare(entry.keyBytes, 'create', '==', entry.createRevision))
-      .then(op.delete(entry.keyBytes))
-      .commit({ message: abortMessage(reason.trim() || undefined) })
-    // Settle either way, because a candidate that has just expired may still be cached.
-    trackChange(
-      session,
-      revision,
-      succeeded ? 'Aborted the rollout' : 'The rollout had already ended',
+function Stages({ rollout: { stages, percent } }: Pick<Props, 'rollout'>) {
+  return (
+    <ol aria-label="Stages">
+      {[0, ...stages].map((stage) => (
+        <li key={stage} aria-current={stage === percent && 'step'}>
+          {stage === 0 ? 'Measuring traffic' : `${stage}%`}
+        </li>
+      ))}
+      <li>Everyone</li>
+    </ol>
+  )
+}
+
+/** Apps may serve the trial from their caches until the revision of its end has settled. */
+function Settled({ session, revision }: { readonly session: Session; readonly revision: bigint }) {
+  const [isSettled, setSettled] = useState(false)
+  const [failure, setFailure] = useState<LoadFailure | null>(null)
+  const retries = useRetry(failure)
+  useEffect(() => {
+    const controller = new AbortController()
+    const { signal } = controller
+    session.client.settle(revision, { signal }).then(
+      () => setSettled(true),
+      (thrown) => signal.aborted || setFailure({ message: describeError(thrown) }),
     )
-  }
+    return () => controller.abort()
+  }, [session, retries])
+  if (failure && !isSettled)
+    return <Failure>Not confirmed: some users may still be in the trial. {failure.message}</Failure>
+  return (
+    <p class="hint" role="status">
+      <Icon of={isSettled ? CircleCheck : LoaderCircle} />{' '}
+      {isSettled
+        ? 'Confirmed: the trial has ended in every region.'
+        : 'Not confirmed yet. Checking that the trial has ended in every region…'}{' '}
+      <a href={hrefOf({ page: 'revision', revision })}>View in the history</a>
+    </p>
+  )
+}
+
+function End(props: Props & { readonly promote: boolean; readonly onClose: () => void }) {
+  const { session, prefix, rollout, promote, refresh, onClose } = props
+  const [message, setMessage] = useState('')
+  const request = { prefix: toBytes(prefix), id: rollout.id, promote, message: message.trim() }
+  const users = rollout.trial?.users ?? 0
   return (
     <ConfirmDialog
-      title="Abort the rollout"
-      action="Abort"
+      title={promote ? 'Promote without enough evidence' : 'Abort the rollout'}
+      action={promote ? 'Promote' : 'Abort'}
       isDangerous
-      onConfirm={abort}
+      isReady={rollout.state === 'RUNNING'}
+      onConfirm={() => session.client.call(EndRollout, request).finally(refresh)}
       onClose={onClose}
     >
-      <p>Users who have the change return to the current values. Nothing else changes.</p>
-      <label>
-        Reason (optional)
-        <input
-          value={reason}
-          maxLength={MAX_REASON_CHARS}
-          placeholder="Shown in the history"
-          onInput={(event) => setReason(event.currentTarget.value)}
-        />
-      </label>
+      {rollout.state !== 'RUNNING' ? (
+        <p class="caution">This rollout has ended: it was {rollout.state.toLowerCase()}.</p>
+      ) : promote ? (
+        <>
+          <p>
+            Every user gets the change now, and the cluster no longer undoes it if it does harm.
+          </p>
+          <p class="caution">
+            <b>The change is not proven to be safe.</b> This stage has results from{' '}
+            {users.toLocaleString('en')} {users === 1 ? 'user' : 'users'} with the change.{' '}
+            {formatMessage(rollout.reason)}
+          </p>
+        </>
+      ) : (
+        <p>Users who have the change return to the stored values. Nothing else changes.</p>
+      )}
+      <Reason value={message} onChange={setMessage} />
     </ConfirmDialog>
   )
 }

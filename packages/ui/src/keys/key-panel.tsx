@@ -2,6 +2,7 @@
 import { type Entry, op } from '@quorate/client'
 import { History, KeyRound, Pencil, Trash2 } from 'lucide'
 import { useEffect, useMemo, useState } from 'preact/hooks'
+import { isResultKey } from '../changes/rollouts.tsx'
 import { Timeline } from '../changes/timeline.tsx'
 import { trackChange } from '../changes/track-change.tsx'
 import { FormLink } from '../config/prefixes.tsx'
@@ -126,7 +127,9 @@ function CurrentValue({ session, raw, entry }: KeyPanelProps & { readonly entry:
   if (entry === null) return <NoKey title="This key does not exist." />
   const edit = (as: Format) =>
     setDraft({ base: entry, as, text: format(entry.value, as), message: '' })
-  return <ValueCard entry={entry} onEdit={mayWrite(session, raw) ? edit : null} />
+  return (
+    <ValueCard entry={entry} onEdit={mayWrite(session, raw) && !isResultKey(raw) ? edit : null} />
+  )
 }
 
 /** Shows the value that a key had at a revision. */

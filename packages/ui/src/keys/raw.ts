@@ -83,6 +83,14 @@ export function previewValue(value: Uint8Array, maxBytes: number): string {
   return escapeInvisible(toRaw(value.subarray(0, end)), INVISIBLE)
 }
 
+const MAX_MESSAGE_BYTES = 1024
+
+/** Returns one line of text, with invisible characters escaped. */
+export function formatMessage(message: string, maxBytes = MAX_MESSAGE_BYTES): string {
+  const line = message.replace(/[\t\n\r]+/g, ' ')
+  return previewValue(new TextEncoder().encode(line), maxBytes)
+}
+
 export function hex(byte: number): string {
   return byte.toString(16).padStart(2, '0')
 }

@@ -11,11 +11,14 @@ export interface ConfirmDialogProps {
   readonly isReady?: boolean
   readonly children: ComponentChildren
   readonly onConfirm: () => Promise<unknown>
+  /** A second way to confirm. Enter in an input never chooses it. */
+  readonly other?: Pick<ConfirmDialogProps, 'action' | 'isReady' | 'onConfirm'>
   readonly onClose: () => void
 }
 
 export function ConfirmDialog(props: ConfirmDialogProps) {
   const { title, action, isDangerous = false, isReady = true, children, onConfirm, onClose } = props
+  const { other } = props
   const dialog = useRef<HTMLDialogElement>(null)
   const id = useId()
   const [isBusy, setBusy] = useState(false)
@@ -26,12 +29,12 @@ export function ConfirmDialog(props: ConfirmDialogProps) {
     // Elements outside the dialog cannot take the focus until it is removed.
     return () => queueMicrotask(() => opener instanceof HTMLElement && opener.focus())
   }, [])
-  const submit = async (event: Event) => {
+  const submit = async (event: Event, confirm = onConfirm) => {
     event.preventDefault()
     setBusy(true)
     setError(null)
     try {
-      await onConfirm()
+      await confirm()
       // If the user has closed this dialog in the meantime, another one may be open.
       if (dialog.current !== null) onClose()
     } catch (thrown) {
@@ -49,6 +52,15 @@ export function ConfirmDialog(props: ConfirmDialogProps) {
           <button type="button" onClick={onClose}>
             Cancel
           </button>
+          {other && (
+            <button
+              type="button"
+              disabled={isBusy || other.isReady === false}
+              onClick={(event) => submit(event, other.onConfirm)}
+            >
+              {other.action}
+            </button>
+          )}
           <button
             type="submit"
             class={isDangerous ? 'danger' : 'primary'}

@@ -34,7 +34,7 @@ const valuesOf = async (prefix: string) =>
 
 async function save(page: Page): Promise<void> {
   await button(page, 'Review and save').click()
-  await button(page, 'Save').click()
+  await button(page, 'Apply now').click()
   await page.getByRole('dialog').waitFor({ state: 'detached' })
 }
 
@@ -74,7 +74,7 @@ test('validates as the user types, repairs stored values, and saves all edits at
   await page.getByRole('dialog').locator('del', { hasText: '10 (default)' }).waitFor()
   await page.getByLabel('Reason').fill('Start the sale')
   expect(await axeViolations(page)).toEqual([])
-  await button(page, 'Save').click()
+  await button(page, 'Apply now').click()
   await waitForToast(page, 'Saved 7 changes')
   expect(await valuesOf('shop/')).toEqual({
     'shop/banner': '"Summer sale"',
@@ -95,7 +95,7 @@ test('validates as the user types, repairs stored values, and saves all edits at
   await page.goto(`${url}/ui#/key/shop/discount`)
   await button(page, 'Edit').click()
   await page.getByLabel('Value as text').fill('95')
-  await button(page, 'Save').click()
+  await button(page, 'Apply now').click()
   await page
     .getByText(/^Rejected: invalid value for "shop\/discount": expected an integer/)
     .waitFor()
@@ -115,7 +115,7 @@ test('shows a user only the permitted fields, and never overwrites another chang
   await page.getByRole('dialog').waitFor()
   await q.put('team/discount', '15')
   await page.getByText('someone set this to 15').waitFor()
-  await button(page, 'Save').click()
+  await button(page, 'Apply now').click()
   await page.getByText('Nothing was saved').waitFor()
   expect(await valuesOf('team/')).toEqual({ 'team/discount': '15' })
   await button(page, 'Cancel').click()

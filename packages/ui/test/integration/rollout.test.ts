@@ -1,13 +1,12 @@
-/** Guarded rollouts in a browser, for users other than root. The tests act as the driver. */
+/** Guarded rollouts in a browser, for users other than root. The tests report as the app. */
 import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { SCHEMA_KEY_PREFIX } from '../../../../src/schema/index.ts'
 import { bytes } from '../../../../test/harness/encoding.ts'
-import { CANDIDATE_KEY } from '../../../client/src/config/candidate.ts'
-import { op } from '../../../client/src/index.ts'
-import { ReportOutcome } from '../../../client/src/rpc.ts'
+import * as rpc from '../../../client/src/rpc.ts'
 import { addUser, deploy } from './deployment.ts'
 import { button, checkLooks, openPage, useBrowser, waitForToast } from './pages.ts'
+import { reachStage, report } from './traffic.ts'
 
 const { url, q } = await deploy()
 
@@ -16,101 +15,165 @@ useBrowser()
 const SCHEMA = JSON.stringify({
   properties: {
     discount: { type: 'integer', default: 10, title: 'Discount' },
-    sale: { type: 'boolean', default: false },
+    sale: { type: 'boolean', default: false, title: 'Sale' },
+    banner: { type: 'string', default: '', title: 'Banner' },
   },
 })
+const HOSTILE = `<b>\u202e${'x'.repeat(150)}`
 
-const card = (page: Page) => page.getByRole('region', { name: 'Rollout in progress' })
+const card = (page: Page, state = 'in progress') =>
+  page.getByRole('region', { name: `Rollout ${state}` })
+const field = (page: Page, name: string) => page.getByRole('group', { name, exact: true })
+const dialog = (page: Page) => page.getByRole('dialog')
 const subjects = (page: Page) => page.locator('.subject').allTextContents()
+const values = async (prefix: string) =>
+  (await q.getAll({ prefix })).flatMap(({ key, text }) =>
+    key.includes('/.') ? [] : `${key}=${text}`,
+  )
+const rolloutOf = async (prefix: string) =>
+  (await q.call(rpc.GetRollout, { prefix: bytes(prefix) })).rollout
 
-function candidate(fields: object = {}): string {
-  const base = { revision: String(q.revision), fields: 1 }
-  const plan = { stages: [0, 1, 10], stage: 0, rate: 50, base }
-  return JSON.stringify({ set: { discount: 30 }, reset: [], ...plan, ...fields })
+function start(prefix: string, set: Record<string, unknown>, message = '') {
+  const changes = Object.entries(set).map(([field, value]) => ({
+    field,
+    value: bytes(JSON.stringify(value)),
+  }))
+  return q.call(rpc.StartRollout, { prefix: bytes(prefix), changes, message })
 }
 
-test('shows a rollout live, and lets only a writer abort it', async () => {
+test('rolls out a change, and keeps showing why the cluster aborted it', async () => {
   await q.put(`${SCHEMA_KEY_PREFIX}shop/`, SCHEMA)
   await q.put('shop/discount', '20', { message: 'Plan the sale' })
   await addUser(q, 'maria', { shop: 'READWRITE' })
-  await addUser(q, 'auditor', { shop: 'READ' })
-  const page = await openPage(`${url}/ui`, { user: 'maria' })
-  await page.getByRole('textbox', { name: 'Discount' }).fill('25')
-  const key = `shop/${CANDIDATE_KEY}`
-  await using lease = await q.lease(600)
-  const { revision } = await q.put(key, candidate(), { lease, message: 'Start rollout: Sell more' })
-  await card(page).getByText('by root: Sell more').waitFor()
-  await card(page).getByText('No user has the change yet.').waitFor()
-  expect(await card(page).locator('del, ins').allTextContents()).toEqual(['20', '30'])
+  const page = await openPage(`${url}/ui`, { user: 'maria', errors: ['rolloutConflict'] })
+  await page.getByRole('textbox', { name: 'Discount' }).fill('30')
+  await page.getByRole('switch', { name: 'Sale' }).click()
+  await button(page, 'Review and save').click()
+  await q.put('shop/discount', '21', { message: 'Round up' })
+  await button(page, 'Roll out').click()
+  await dialog(page).getByText('someone else has changed').waitFor()
+  await button(page, 'Cancel').click()
+  await button(page, 'Keep mine').click()
+  await button(page, 'Review and save').click()
+  await page.getByLabel('Reason').fill('Sell more')
+  await page.getByText('Rollout options').click()
+  await page.getByLabel('More redirects').check()
+  // This must not choose the default, "Apply now".
+  await page.getByLabel('More redirects').press('Enter')
+  await checkLooks(page, 'review')
+  await button(page, 'Roll out').click()
+  await card(page).getByText('by maria: Sell more').waitFor()
+  expect(await card(page).locator('del').allTextContents()).toEqual(['21', 'Off (default)'])
+  expect(await card(page).locator('ins').allTextContents()).toEqual(['30', 'On'])
+  expect(await page.getByText('In a rollout').count()).toBe(2)
 
-  await q.put(key, candidate({ rate: 500 }), { lease })
-  await q.put(key, candidate({ stage: 1 }), { lease, message: 'Roll out to 1%' })
-  const id = { key: bytes(key), create_revision: revision, stage: 1 }
-  for (let i = 0; i < 10; i++) await q.call(ReportOutcome, { ...id, trial: i < 4, failed: i < 1 })
-  await card(page).getByText('With the change 25.0% (1 of 4)').waitFor()
-  await card(page).getByText('Without it 0.0% (0 of 6)').waitFor()
+  await reachStage(q, 'shop/', 1)
+  await report(q, 'shop/', { trial: false, users: 30 })
+  await report(q, 'shop/', { trial: true, users: 10, outcome: 'REDIRECT' })
+  await card(page).getByRole('row', { name: 'Redirects 100% 0%' }).waitFor()
   expect(await card(page).locator('[aria-current=step]').textContent()).toBe('1%')
   await checkLooks(page, 'rollout')
-  await button(page, 'Review and save').click()
-  await page.getByRole('dialog').getByText('Saving ends the rollout').waitFor()
-  await button(page, 'Cancel').click()
-
-  const auditor = await openPage(`${url}/ui`, { user: 'auditor' })
-  await card(auditor).getByText('25.0% (1 of 4)').waitFor()
-  expect(await card(auditor).getByRole('button').count()).toBe(0)
-  await button(page, 'Abort…').click()
-  await page.getByLabel('Reason').fill('Too generous')
-  await button(page, 'Abort').click()
-  await waitForToast(page, 'Aborted the rollout')
-  await card(auditor).waitFor({ state: 'detached' })
-  expect(await q.get(key)).toBeNull()
-  await auditor.getByRole('article').filter({ hasText: 'Abort' }).getByText('maria').waitFor()
-  expect(await subjects(auditor)).toEqual([
-    'Abort rollout: Too generous',
-    'Roll out to 1%',
-    'Start rollout: Sell more',
-    'Plan the sale',
-  ])
+  await report(q, 'shop/', { trial: true, users: 20, outcome: 'ERROR' })
+  await card(page, 'aborted').waitFor()
+  const { reason = '' } = (await rolloutOf('shop/')) ?? {}
+  expect(reason).toContain('fail')
+  await page.reload()
+  await card(page, 'aborted').getByText(reason).waitFor()
+  await page.getByRole('article').getByText(reason).waitFor()
+  expect(await subjects(page)).toEqual(['Rollout aborted: Sell more', 'Round up', 'Plan the sale'])
+  expect(await values('shop/')).toEqual(['shop/discount=21'])
+  await card(page, 'aborted').getByRole('link', { name: 'View in the history' }).click()
+  await page.getByRole('article').getByRole('row', { name: 'Failed requests' }).waitFor()
+  expect(await page.locator('.key-line a').textContent()).toBe('shop/ discount=30, sale=true')
+  expect(await page.locator('.value-diff').count()).toBe(0)
+  await checkLooks(page, 'result')
 })
 
-test('lists how rollouts ended, and warns that a rollback ends one', async () => {
-  const key = `team/${CANDIDATE_KEY}`
-  const start = async () => {
-    const lease = await q.lease(600)
-    await q.put(key, candidate(), { lease, message: 'Start rollout' })
-    return lease
-  }
-  await (await start()).revoke()
-  await using _promoted = await start()
-  const promote = q.txn().then(op.put('team/discount', '30'), op.delete(key))
-  const { revision } = await promote.commit({ message: 'Promote rollout' })
-  await using _running = await start()
-  const page = await openPage(`${url}/ui#/changes/team/`, { user: 'app' })
-  await page.getByText('Rollout canceled').waitFor()
-  expect(await subjects(page)).toHaveLength(5)
-  expect(await page.getByText('discount = 30').count()).toBe(4)
-  expect(await page.locator('.value-diff').count()).toBe(0)
-  for (const name of ['Undo this change…', 'Restore team/ to this revision…']) {
+test('lets a colleague with one field keep its value, abort, and see a rejection', async () => {
+  await q.put(`${SCHEMA_KEY_PREFIX}desk/`, SCHEMA)
+  await addUser(q, 'kenji')
+  const perm = { permType: 'READWRITE', key: bytes('desk/sale') } as const
+  await q.call(rpc.RoleGrantPermission, { name: 'kenji', perm })
+  await start('desk/', { sale: true, banner: 'secret' }, 'secret')
+  const page = await openPage(`${url}/ui`, { user: 'kenji' })
+  await card(page).getByText('the details are hidden').waitFor()
+  expect(await card(page).getByRole('button').count()).toBe(0)
+  await button(page, 'Keep the stored value').click()
+  await button(page, 'Review and save').click()
+  await dialog(page).getByText('applying this ends it').waitFor()
+  await dialog(page).getByText('Stays Off (default)').waitFor()
+  expect(await button(page, 'Roll out').isDisabled()).toBe(true)
+  await page.getByLabel('Reason').press('Enter')
+  await card(page, 'aborted').waitFor()
+  expect(await values('desk/')).toEqual([])
+
+  await page.getByRole('switch', { name: 'Sale' }).click()
+  await button(page, 'Review and save').click()
+  await button(page, 'Roll out').click()
+  await field(page, 'Sale').getByText('Users in the trial get On.').waitFor()
+  await button(page, 'Abort…').click()
+  await button(page, 'Abort').click()
+  await card(page, 'aborted').getByText('Not confirmed yet').waitFor()
+  await card(page, 'aborted').getByText('Confirmed: ').waitFor()
+  await button(page, 'Dismiss').first().click()
+  await card(page, 'aborted').waitFor({ state: 'detached' })
+
+  await page.getByRole('switch', { name: 'Sale' }).click()
+  await button(page, 'Review and save').click()
+  await button(page, 'Apply now').click()
+  await dialog(page).waitFor({ state: 'detached' })
+  const rejection = { field: 'sale', mod_revision: (await q.get('desk/sale'))?.revision }
+  const rejections = [{ ...rejection, reason: HOSTILE }]
+  await q.call(rpc.ReportRollout, { prefix: bytes('desk/'), rejections })
+  const alert = field(page, 'Sale').getByRole('alert')
+  await alert.getByText(HOSTILE.replace('\u202e', '\\u{202e}')).waitFor()
+  await checkLooks(page, 'rejection')
+  await q.put('desk/sale', 'false')
+  await alert.waitFor({ state: 'detached' })
+})
+
+test('promotes by hand, and warns only if a change or a rollback ends the rollout', async () => {
+  await q.put(`${SCHEMA_KEY_PREFIX}team/a/`, SCHEMA)
+  await start('team/a/', { discount: 30 }, 'First')
+  const page = await openPage(`${url}/ui#/config/team/a/`, { user: 'app' })
+  await button(page, 'Promote…').click()
+  await dialog(page).getByText('not proven to be safe').waitFor()
+  await button(page, 'Promote').click()
+  await card(page, 'promoted').waitFor()
+  const { revision: promoted } = (await rolloutOf('team/a/')) ?? {}
+
+  await start('team/a/', { sale: true }, HOSTILE)
+  await page.getByRole('textbox', { name: 'Banner' }).fill('Hello')
+  await button(page, 'Review and save').click()
+  await dialog(page).getByText('is not available until').waitFor()
+  expect(await dialog(page).locator('.caution').count()).toBe(0)
+  await button(page, 'Apply now').click()
+  await dialog(page).waitFor({ state: 'detached' })
+  expect(await page.locator('main').textContent()).not.toContain('\u202e')
+  const saved = (await q.get('team/a/banner'))?.revision
+
+  await page.goto(`${url}/ui#/changes/team/`)
+  const choose = async (revision: bigint | undefined, name: string) => {
     await button(page, `Actions for revision ${revision}`).click()
     await page.getByRole('menuitem', { name }).click()
-    await page.getByRole('dialog').getByText('This ends the rollout').waitFor()
-    await button(page, 'Cancel').click()
   }
-})
+  await choose(promoted, 'Undo this change…')
+  await dialog(page).getByText('Preview: 1 to delete').waitFor()
+  expect(await dialog(page).locator('.caution').count()).toBe(0)
+  await button(page, 'Cancel').click()
+  await choose(saved, 'Restore team/ to this revision…')
+  await dialog(page).getByText('There is nothing to restore').waitFor()
+  await dialog(page).getByText('This ends the rollout').waitFor()
+  await button(page, 'Restore').click()
+  await page.getByText('rollout aborted', { exact: true }).waitFor()
+  await choose(promoted, 'Undo this change…')
+  await button(page, 'Undo').click()
+  await waitForToast(page, `Undid revision ${promoted}`)
+  expect(await values('team/')).toEqual(['team/a/banner="Hello"'])
+  expect(await page.locator('main').textContent()).not.toMatch(/\u202e|"state"/)
+  await checkLooks(page, 'changes')
 
-test('bounds a hostile candidate, with or without a schema', async () => {
-  const names = Array.from({ length: 5000 }, (_, i) => `<b>\u202e${i}`)
-  const set = { deep: 0, ['x'.repeat(50_000)]: 'y'.repeat(50_000), constructor: 1 }
-  const text = candidate({ set, reset: names, stages: names.map(() => 1 / 3), stage: 4000 })
-  const deep = `"deep":${'['.repeat(50_000)}${']'.repeat(50_000)}`
-  await using lease = await q.lease(600)
-  await q.put(`odd/${CANDIDATE_KEY}`, text.replace('"deep":0', deep), { lease })
-  const page = await openPage(`${url}/ui#/config/odd/`, { user: 'app' })
-  await card(page).getByText('and 5,000 more').waitFor()
-  await q.put(`${SCHEMA_KEY_PREFIX}odd/`, SCHEMA)
-  await page.reload()
-  await card(page).getByText('And 4,993 more').waitFor()
-  const shown = await card(page).textContent()
-  expect(shown).not.toContain('\u202e')
-  expect(shown?.length).toBeLessThan(10_000)
+  await page.goto(`${url}/ui#/key/team/a/.rollout/last`)
+  await page.getByText('Rollout promoted: First').waitFor()
+  expect(await page.getByRole('button', { name: /^Edit|for revision/ }).count()).toBe(0)
 })

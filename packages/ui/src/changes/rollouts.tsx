@@ -1,0 +1,138 @@
+/** The result of a rollout, as the history stores it. Its JSON is untrusted. */
+import type { Change } from '@quorate/client'
+import type { GroupFigures } from '../../../../src/rollout/types.ts'
+import { formatMessage, type Raw, toRaw } from '../keys/raw.ts'
+import { Badge } from '../parts/layout.tsx'
+import { hrefOf } from '../router.ts'
+import { shortKey } from './scope.ts'
+
+const RESULT_KEY = '.rollout/last'
+/** Enough for the names and shortened values of all fields. */
+const MAX_SUMMARY_BYTES = 4096
+
+export const isResultKey = (key: Raw): boolean => `/${key}`.endsWith(`/${RESULT_KEY}`)
+
+export interface RolloutResult {
+  readonly prefix: Raw
+  readonly state: 'promoted' | 'aborted'
+  readonly summary: string
+  readonly user: string
+  readonly message: string
+  readonly reason: string
+  readonly percent: number
+  readonly trial: GroupFigures | undefined
+  readonly control: GroupFigures | undefined
+}
+
+const toText = (value: unknown) => (typeof value === 'string' ? value : '')
+const toCount = (value: unknown) => (Number.isSafeInteger(value) ? Number(value) : 0)
+
+function toFigures(value: unknown): GroupFigures {
+  const { users, errorPpm, clientErrorPpm, redirectPpm, latencyMs } = Object(value)
+  return {
+    users: toCount(users),
+    errorPpm: toCount(errorPpm),
+    clientErrorPpm: toCount(clientErrorPpm),
+    redirectPpm: toCount(redirectPpm),
+    latencyMs: toCount(latencyMs),
+  }
+}
+
+/** Returns the result that a change records, if it is the end of a rollout. */
+export function resultOf({ keyBytes, entry }: Change): RolloutResult | undefined {
+  const key = toRaw(keyBytes)
+  if (entry === null || !isResultKey(key)) return undefined
+  try {
+    const json = JSON.parse(new TextDecoder().decode(entry.value))
+    if (json.state !== 'promoted' && json.state !== 'aborted') return undefined
+    return {
+      prefix: key.slice(0, -RESULT_KEY.length),
+      state: json.state,
+      summary: toText(json.summary),
+      user: toText(json.user),
+      message: toText(json.message),
+      reason: toText(json.reason),
+      percent: toCount(json.percent),
+      trial: toFigures(json.trial),
+      control: toFigures(json.control),
+    }
+  } catch {
+    return undefined
+  }
+}
+
+export const formatSummary = (summary: string) => formatMessage(summary, MAX_SUMMARY_BYTES)
+
+interface ResultProps {
+  readonly result: RolloutResult
+  readonly compact: boolean
+  /** The revision's subject is this rollout, and not a direct write that ended it. */
+  readonly isOwn: boolean
+}
+
+export function Result({ result, compact, isOwn }: ResultProps) {
+  const { prefix, state, summary, user, message, reason, percent } = result
+  return (
+    <div class="key-change rollout-result">
+      <div class="key-line">
+        <Badge tone={state === 'promoted' ? 'good' : 'warning'}>
+          {isOwn ? state : `rollout ${state}`}
+        </Badge>
+        <a class="mono" href={hrefOf({ page: 'config', prefix, query: '' })}>
+          {shortKey(prefix)} {formatSummary(summary)}
+        </a>
+      </div>
+      <p>{formatMessage(reason)}</p>
+      {!compact && (
+        <>
+          <p class="hint">
+            {percent === 0 ? 'No user was' : `Up to ${percent}% of users were`} in the trial
+            {user && ' that '}
+            <bdi>{formatMessage(user)}</bdi>
+            {user && ' started'}
+            {message && !isOwn ? `: ${formatMessage(message)}` : '.'}
+          </p>
+          <Figures {...result} />
+        </>
+      )}
+    </div>
+  )
+}
+
+const share = (ppm: number) =>
+  ppm > 0 && ppm < 1000 ? 'under 0.1%' : `${Number((ppm / 10_000).toFixed(1))}%`
+
+const MEASURES: Readonly<Record<string, (group: GroupFigures) => string>> = {
+  'Failed requests': ({ errorPpm }) => share(errorPpm),
+  'Rejected requests (4xx)': ({ clientErrorPpm }) => share(clientErrorPpm),
+  Redirects: ({ redirectPpm }) => share(redirectPpm),
+  'Typical response time': ({ latencyMs }) => `${latencyMs.toLocaleString('en')} ms`,
+}
+
+/** Compares both groups. A group without users has no rates, because 0% would look healthy. */
+export function Figures({ trial, control }: Pick<RolloutResult, 'trial' | 'control'>) {
+  if (!trial?.users && !control?.users) return null
+  const row = (title: string, format: (group: GroupFigures) => string, none = 'no data') => (
+    <tr key={title}>
+      <th scope="row">{title}</th>
+      {[trial, control].map((group, i) => (
+        <td key={i}>{group?.users ? format(group) : none}</td>
+      ))}
+    </tr>
+  )
+  return (
+    <table class="figures">
+      <thead>
+        <tr>
+          <th scope="col">Latest stage</th>
+          <th scope="col">With the change</th>
+          <th scope="col">Without it</th>
+        </tr>
+      </thead>
+      <tbody>
+        {row('Users sampled', ({ users }) => users.toLocaleString('en'), '0')}
+        {Object.entries(MEASURES).map(([title, format]) => row(title, format))}
+      </tbody>
+    </table>
+  )
+}
