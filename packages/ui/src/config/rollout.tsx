@@ -11,6 +11,7 @@ import { Icon } from '../parts/icon.tsx'
 import { Card } from '../parts/layout.tsx'
 import { RelativeTime } from '../parts/relative-time.tsx'
 import { type LoadFailure, useRetry } from '../parts/retry.ts'
+import { hasReason } from '../reason.ts'
 import { hrefOf } from '../router.ts'
 import { clusterURL, type Session } from '../session.ts'
 import { fieldOf } from './fields.ts'
@@ -23,6 +24,9 @@ const TITLES = {
   PROMOTED: 'Rollout promoted',
   ABORTED: 'Rollout aborted',
 }
+
+const MAY_NOT_PROMOTE =
+  'Nothing was stored, because you or the person who started the rollout may no longer change all of its fields.'
 
 interface Props {
   readonly session: Session
@@ -56,14 +60,15 @@ export function RolloutCard(props: Props) {
     localStorage.setItem(storageKey, identity)
     setDismissed(identity)
   }
-  const mayEnd =
-    changes.length > 0 && changes.every(({ field }) => mayWrite(session, prefix + rawOf(field)))
+  const writable = changes.filter(({ field }) => mayWrite(session, prefix + rawOf(field))).length
   const actions = isRunning ? (
-    mayEnd && (
+    writable > 0 && (
       <>
-        <button type="button" onClick={() => setEnding('promote')}>
-          Promote…
-        </button>
+        {writable === changes.length && (
+          <button type="button" onClick={() => setEnding('promote')}>
+            Promote…
+          </button>
+        )}
         <button type="button" class="danger" onClick={() => setEnding('abort')}>
           Abort…
         </button>
@@ -181,6 +186,15 @@ function End(props: Props & { readonly promote: boolean; readonly onClose: () =>
   const { session, prefix, rollout, promote, refresh, onClose } = props
   const [message, setMessage] = useState('')
   const request = { prefix: toBytes(prefix), id: rollout.id, promote, message: message.trim() }
+  const end = async () => {
+    try {
+      await session.client.call(EndRollout, request)
+    } catch (error) {
+      throw promote && hasReason(error, 'permissionDenied') ? new Error(MAY_NOT_PROMOTE) : error
+    } finally {
+      refresh()
+    }
+  }
   const users = rollout.trial?.users ?? 0
   return (
     <ConfirmDialog
@@ -188,7 +202,7 @@ function End(props: Props & { readonly promote: boolean; readonly onClose: () =>
       action={promote ? 'Promote' : 'Abort'}
       isDangerous
       isReady={rollout.state === 'RUNNING'}
-      onConfirm={() => session.client.call(EndRollout, request).finally(refresh)}
+      onConfirm={end}
       onClose={onClose}
     >
       {rollout.state !== 'RUNNING' ? (

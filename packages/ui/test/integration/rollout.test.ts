@@ -27,9 +27,9 @@ const field = (page: Page, name: string) => page.getByRole('group', { name, exac
 const dialog = (page: Page) => page.getByRole('dialog')
 const subjects = (page: Page) => page.locator('.subject').allTextContents()
 const values = async (prefix: string) =>
-  (await q.getAll({ prefix })).flatMap(({ key, text }) =>
-    key.includes('/.') ? [] : `${key}=${text}`,
-  )
+  (await q.getAll({ prefix }))
+    .filter(({ key }) => !key.includes('/.rollout/'))
+    .map((entry) => `${entry.key}=${entry.text()}`)
 const rolloutOf = async (prefix: string) =>
   (await q.call(rpc.GetRollout, { prefix: bytes(prefix) })).rollout
 
