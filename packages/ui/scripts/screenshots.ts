@@ -144,10 +144,10 @@ async function captureRollout(page: Page, url: string): Promise<void> {
     stages: [10, 50],
   })
   await reachStage(q, 'shop/', 10)
-  await report(q, 'shop/', { trial: false, users: 104, ms: 84 })
-  await report(q, 'shop/', { trial: true, users: 12, ms: 84 })
+  await report(q, 'shop/', { trial: false, users: 38, ms: 84 })
+  await report(q, 'shop/', { trial: true, users: 41, ms: 84 })
   await page.reload()
-  await page.getByRole('row', { name: 'Users sampled 12' }).waitFor()
+  await page.getByText('No harm so far').waitFor()
   await capture(page, 'rollout')
   await button('Promote…').click()
   await capture(page, 'promote')

@@ -63,6 +63,12 @@ export function resultOf({ keyBytes, entry }: Change): RolloutResult | undefined
 
 export const formatSummary = (summary: string) => formatMessage(summary, MAX_SUMMARY_BYTES)
 
+/** Formats the cluster's reason, which has the names of fields in backticks. */
+export const formatReason = (reason: string) =>
+  formatMessage(reason)
+    .split(/`([^`]+)`/)
+    .map((part, i) => (i % 2 === 0 ? part : <code key={i}>{part}</code>))
+
 interface ResultProps {
   readonly result: RolloutResult
   readonly compact: boolean
@@ -82,15 +88,14 @@ export function Result({ result, compact, isOwn }: ResultProps) {
           {shortKey(prefix)} {formatSummary(summary)}
         </a>
       </div>
-      <p>{formatMessage(reason)}</p>
+      <p>{formatReason(reason)}</p>
       {!compact && (
         <>
           <p class="hint">
-            {percent === 0 ? 'No user was' : `Up to ${percent}% of users were`} in the trial
-            {user && ' that '}
+            Started{user && ' by '}
             <bdi>{formatMessage(user)}</bdi>
-            {user && ' started'}
-            {message && !isOwn ? `: ${formatMessage(message)}` : '.'}
+            {message && !isOwn && ` (${formatMessage(message)})`}. It ended{' '}
+            {percent === 0 ? 'before the first stage' : `at ${percent}% of users`}.
           </p>
           <Figures {...result} />
         </>

@@ -195,7 +195,6 @@ function Notes(props: NotesProps) {
         {title}
       </button>
     )
-  const tried = trial?.values?.get(field.name)
   const converted = issue && text ? convert(control, text) : null
   // The cluster's message asks for quotes, which a text box would store as part of the text.
   const message =
@@ -209,22 +208,6 @@ function Notes(props: NotesProps) {
         {issue && capitalize([location?.join(', '), message].filter(Boolean).join(': '))}
       </p>
       {effect && <p class="field-effect">{effect}</p>}
-      {tried !== undefined && (
-        <p class="field-effect">
-          Users in the trial get{' '}
-          <b>
-            {tried === null
-              ? fallback === null
-                ? 'no value'
-                : 'the default'
-              : formatMessage(describeValue(field, tried))}
-          </b>
-          .
-        </p>
-      )}
-      {!field.edit &&
-        mayInclude(trial, field.name) &&
-        action('Keep the stored value', () => set(text))}
       {!issue && kind === 'declared' && hint && <span>{hint}</span>}
       {control === 'json' && kind === 'declared' && (text ?? fallback) === null && mayEdit && (
         <span>Not set</span>
@@ -239,7 +222,25 @@ function Notes(props: NotesProps) {
       {fallback !== null && text !== null && action('Reset', () => set(null), 'Reset to default')}
       {children}
       {kind === 'stray' && text !== null && action('Remove', () => set(null))}
+      {mayInclude(trial, field.name) && (
+        <p class="field-effect">
+          <TrialValue {...props} />{' '}
+          {!field.edit && action('Keep the stored value', () => set(text))}
+        </p>
+      )}
     </div>
+  )
+}
+
+function TrialValue({ field, trial }: FieldRowProps) {
+  const text = trial?.values?.get(field.name)
+  if (text === undefined) return <>This field may be in the rollout.</>
+  const reset = field.fallback === null ? 'no value' : 'the default'
+  return (
+    <>
+      Users in the trial get{' '}
+      <b>{text === null ? reset : formatMessage(describeValue(field, text))}</b>.
+    </>
   )
 }
 

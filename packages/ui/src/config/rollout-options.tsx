@@ -1,14 +1,19 @@
 /** The part of the review that explains a rollout, and has its options. */
 import type { Signal } from '../../../../src/rollout/types.ts'
+import { DEFAULTS } from '../../../../src/rollout/verdict.ts'
 
-/** Fields of StartRolloutRequest. Zero means the cluster's default. */
+/** Fields of StartRolloutRequest. */
 export interface Options {
   readonly ignore: readonly Signal[]
   readonly bake_seconds: number
   readonly deadline_seconds: number
 }
 
-export const DEFAULT_OPTIONS: Options = { ignore: [], bake_seconds: 0, deadline_seconds: 0 }
+export const DEFAULT_OPTIONS: Options = {
+  ignore: [],
+  bake_seconds: DEFAULTS.bakeMs / 1000,
+  deadline_seconds: DEFAULTS.durationMs / 1000,
+}
 
 const EFFECTS: Readonly<Record<Signal, string>> = {
   '4xx': 'More rejected requests (4xx)',
@@ -17,8 +22,8 @@ const EFFECTS: Readonly<Record<Signal, string>> = {
   traffic: 'Fewer requests',
   errors: 'More failed requests',
 }
-const BAKES = { Default: 0, '1 minute': 60, '15 minutes': 900, '1 hour': 3600 }
-const DEADLINES = { '1 day': 0, '3 days': 3 * 86_400, '1 week': 7 * 86_400 }
+const BAKES = { '1 minute': 60, '5 minutes': 300, '15 minutes': 900, '1 hour': 3600 }
+const DEADLINES = { '1 day': 86_400, '3 days': 3 * 86_400, '1 week': 7 * 86_400 }
 
 interface Props {
   readonly options: Options
@@ -74,8 +79,8 @@ export function RolloutOptions({ options, onChange }: Props) {
           </div>
         </fieldset>
         <div class="group-control">
-          {select('Minimum time per stage', 'bake_seconds', BAKES)}
-          {select('Undo if unproven after', 'deadline_seconds', DEADLINES)}
+          {select('Time per stage', 'bake_seconds', BAKES)}
+          {select('Give up after', 'deadline_seconds', DEADLINES)}
         </div>
       </div>
     </details>

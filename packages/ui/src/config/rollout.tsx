@@ -2,7 +2,7 @@
 import { EndRollout, type Rollout, type RolloutGroup } from '@quorate/client/rpc'
 import { CircleCheck, LoaderCircle } from 'lucide'
 import { useEffect, useMemo, useState } from 'preact/hooks'
-import { Figures, formatSummary } from '../changes/rollouts.tsx'
+import { Figures, formatReason, formatSummary } from '../changes/rollouts.tsx'
 import { formatMessage, type Raw, rawOf, toBytes } from '../keys/raw.ts'
 import { mayWrite } from '../keys/read.ts'
 import { describeError } from '../parts/describe-error.ts'
@@ -93,7 +93,7 @@ export function RolloutCard(props: Props) {
         <Changes {...props} />
         {isRunning && <Stages rollout={rollout} />}
         <p role="status" class={isRunning ? '' : 'verdict'}>
-          <b>{describeState(rollout)}</b> {formatMessage(reason)}
+          <b>{describeState(rollout)}</b> {formatReason(reason)}
         </p>
         <Figures trial={figuresOf(rollout.trial)} control={figuresOf(rollout.control)} />
         {isRunning ? (
@@ -215,7 +215,7 @@ function End(props: Props & { readonly promote: boolean; readonly onClose: () =>
           <p class="caution">
             <b>The change is not proven to be safe.</b> This stage has results from{' '}
             {users.toLocaleString('en')} {users === 1 ? 'user' : 'users'} with the change.{' '}
-            {formatMessage(rollout.reason)}
+            {formatReason(rollout.reason)}
           </p>
         </>
       ) : (

@@ -15,6 +15,8 @@ const KEYS_PER_READ = 500
 /** A form keeps all values in memory. */
 const MAX_BYTES = 32 * 1024 * 1024
 
+const NO_SCHEMA: LoadFailure = { message: 'This prefix has no valid schema.' }
+
 /** The last write to a field. */
 export interface Stored {
   /** Null if the field has no key. */
@@ -49,8 +51,8 @@ function record(config: Configuration, name: Raw, revision: bigint, entry: Writt
 async function load(session: Session, prefix: Raw, signal: AbortSignal) {
   const { client } = session
   const response = await client.call(GetSchema, { prefix: toBytes(prefix) }, { signal })
-  if (response.schema.length === 0) throw new Error('This prefix has no valid schema.')
   const revision = response.header?.revision ?? 0n
+  if (response.schema.length === 0) return { config: null, revision }
   const schema = new PrefixSchema(response.schema, { thorough: true })
   const config: Configuration = { schema, values: new Map() }
   let bytes = 0
@@ -78,7 +80,8 @@ export function useConfiguration(session: Session, prefix: Raw) {
   const [{ config }, setState] = useState<{ config: Configuration | null }>({ config: null })
   const [failure, setFailure] = useState<LoadFailure | null>(null)
   const [reloads, setReloads] = useState(0)
-  const retries = useRetry(failure)
+  // A retry would keep the cluster awake, so a missing schema is watched instead.
+  const retries = useRetry(failure === NO_SCHEMA ? null : failure)
   const reload = () => setReloads((count) => count + 1)
   useEffect(() => {
     const controller = new AbortController()
@@ -87,17 +90,19 @@ export function useConfiguration(session: Session, prefix: Raw) {
       const { config, revision } = await load(session, prefix, signal)
       signal.throwIfAborted()
       setState({ config })
-      setFailure(null)
+      setFailure(config ? null : NO_SCHEMA)
       const options = { signal, startRevision: revision + 1n }
-      const fields = follow(session, spanOfScope({ prefix }), options, (changes) => {
-        for (const { keyBytes, revision, entry } of changes) {
-          const name = toRaw(keyBytes).slice(prefix.length)
-          record(config, name, revision, entry)
-          // The cluster accepted it, so the schema may be newer. Not every user may watch that.
-          if (config.values.get(name)?.issue) reload()
-        }
-        if (!signal.aborted) setState({ config })
-      })
+      const fields =
+        config &&
+        follow(session, spanOfScope({ prefix }), options, (changes) => {
+          for (const { keyBytes, revision, entry } of changes) {
+            const name = toRaw(keyBytes).slice(prefix.length)
+            record(config, name, revision, entry)
+            // The cluster accepted it, so the schema may be newer. Not every user may watch that.
+            if (config.values.get(name)?.issue) reload()
+          }
+          if (!signal.aborted) setState({ config })
+        })
       const schemaKey = spanOfScope({ key: SCHEMA_KEY_PREFIX + prefix })
       const schema = follow(session, schemaKey, options, ({ length }) => length > 0 && reload())
       await Promise.all([fields, schema])

@@ -75,7 +75,7 @@ test('rolls out a change, and keeps showing why the cluster aborted it', async (
   await checkLooks(page, 'rollout')
   await report(q, 'shop/', { trial: true, users: 20, outcome: 'ERROR' })
   await card(page, 'aborted').waitFor()
-  const { reason = '' } = (await rolloutOf('shop/')) ?? {}
+  const reason = (await rolloutOf('shop/'))?.reason.replaceAll('`', '') ?? ''
   expect(reason).toContain('fail')
   await page.reload()
   await card(page, 'aborted').getByText(reason).waitFor()

@@ -32,6 +32,9 @@ test('lets the cluster fall asleep, and does not wake it', async () => {
   const isAsleep = async () => (await readVitals()).every(({ isAwake }) => !isAwake)
   const page = await openPage(`${url}/ui`)
   await page.getByText('Launch dark mode').waitFor()
+  // A form polls for rollouts, with or without a schema.
+  const form = await openPage(`${url}/ui#/config/flags/`)
+  await form.getByText('This prefix has no valid schema.').waitFor()
   await expect.poll(isAsleep, { timeout: 90_000, interval: 500 }).toBe(true)
   await page.getByRole('link', { name: 'Cluster' }).click()
   // A reload repeats the requests that the shell makes only once.
