@@ -172,6 +172,7 @@ const SHARED = [
   'src/cluster/replicas.ts',
   'src/cluster/warm-clusters.ts',
   'src/limits/auth.ts',
+  'src/rollout/index.ts',
   'src/limits/rollouts.ts',
   'src/schema/index.ts',
   'src/worker/http/loopback.ts',

@@ -1,342 +1,348 @@
-/** Guarded rollouts on virtual time: the real driver, readers, edge and members. */
-import { type Client, type ConfigValue, connect, defineConfig, op } from '@quorate/client'
-import { CANDIDATE_KEY, SAMPLES_PER_SECOND, sleep } from '@quorate/client/internal'
-import { SetCacheLifetime } from '@quorate/client/rpc'
-import { afterEach, describe, expect, test, vi } from 'vitest'
-import * as z from 'zod'
-import { SCHEMA_KEY_PREFIX } from '../../../src/schema/index.ts'
-import { Cluster } from '../../../test/harness/cluster.ts'
-import { rounds } from '../../../test/harness/seed.ts'
+/**
+ * The commands around rollouts, against the real edge and members on virtual time. No app reports
+ * requests here, so a person or the deadline ends each rollout. See integration/rollout.test.ts.
+ */
+// @module-tag slow
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { connect } from '@quorate/client'
+import {
+  EndRollout,
+  GetRollout,
+  ReportRollout,
+  SetCacheLifetime,
+  StartRollout,
+} from '@quorate/client/rpc'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { temporaryDir } from '../../../test/harness/processes.ts'
 import { useJumpingClock } from '../../../test/harness/timers.ts'
 import { Deployment, LOCAL_ORIGIN } from '../../../test/worker/deployment.ts'
-import { BlockedWebSocket } from '../../client/test/scripted.ts'
-import { readPushRecord } from '../src/config/push-record.ts'
-import { readConfig } from '../src/config/stored.ts'
-import { deleteCandidate, type Plan, type Progress, rollOut } from '../src/rollout/driver.ts'
-import { adjustRate, INITIAL_RATE, MEASURE_MS } from '../src/rollout/sampling.ts'
-import { NO_OUTCOMES, verdictOf } from '../src/rollout/verdict.ts'
+import * as transport from '../src/fetch.ts'
+
+// A static import would check the whole CLI against the Workers types, which the deployment needs.
+const { quorate } = await vi.importActual<{
+  quorate(args: readonly string[]): Promise<{ code: number; out: string; err: string }>
+}>('./run.ts')
 
 useJumpingClock()
 
-const clients: Client[] = []
-afterEach(() => {
-  for (const client of clients.splice(0)) client.close()
-})
+const prefix = Buffer.from('shop/')
+const SCHEMA = '{"additionalProperties":{"type":"integer"}}'
+const result = (code: number, text: string) => ({ code, err: expect.stringContaining(text) })
 
-const Shop = defineConfig('shop/', {
-  fields: {
-    a: z.int().default(0),
-    b: z.int().default(0),
-    sale: z.boolean().default(true),
-  },
-  fallback: {},
-})
-const [OLD, NEW] = [{ 'shop/a': '1', 'shop/b': '1' }, { 'shop/a': '2' }]
-const CHANGES = new Map([
-  ['a', Buffer.from('2')],
-  ['b', undefined],
-])
-const KEY = `shop/${CANDIDATE_KEY}`
+/** Replaces a request of the CLI if it returns a response. */
+type Hook = (path: string) => unknown
 
-type Handler = (value: ConfigValue<typeof Shop>) => unknown
-const failing = (): never => {
-  throw new Error('the request failed')
-}
-
-/** Starts an app that serves 10 requests per second. `onCandidate` handles those in the trial. */
-async function setUp(onCandidate: Handler = () => {}, d = Deployment.single()) {
-  const client = (before: (path: string) => unknown = () => {}) => {
-    const fetch = async (url: unknown, init?: RequestInit) => {
-      await before(new URL(String(url)).pathname)
-      return d.fetch(String(url), init)
-    }
-    // Without a WebSocket, the driver's watch uses `fetch` too.
-    clients.push(connect({ url: LOCAL_ORIGIN, session: false, fetch, WebSocket: BlockedWebSocket }))
-    return clients.at(-1) as Client
+/** Starts with a pushed file that has `a` and `b`, both 1. */
+async function setUp() {
+  const d = Deployment.single()
+  const dir = temporaryDir(onTestFinished)
+  const file = join(dir, 'shop.json')
+  const network = { hook: (() => {}) as Hook, paths: [] as string[] }
+  const fetch = (url: unknown, init?: RequestInit) => d.fetch(String(url), init)
+  vi.stubEnv('XDG_CONFIG_HOME', dir)
+  vi.spyOn(transport, 'fetchWith').mockReturnValue(async (url, init) => {
+    const path = new URL(url).pathname
+    network.paths.push(path)
+    const response = await network.hook(path)
+    return response instanceof Response ? response : fetch(url, init)
+  })
+  const listeners = process.listeners('SIGINT')
+  const interrupt = () => {
+    for (const listener of process.listeners('SIGINT'))
+      if (!listeners.includes(listener)) listener('SIGINT')
   }
-  const q = client()
+  onTestFinished(() => {
+    interrupt()
+    vi.unstubAllEnvs()
+    vi.restoreAllMocks()
+  })
+  const q = connect({ url: LOCAL_ORIGIN, session: false, fetch })
   await q.call(SetCacheLifetime, { lifetime_ms: 1000 })
-  for (const [key, value] of Object.entries(OLD)) await q.put(key, value)
-  const config = client().config(Shop, { onError() {} })
-  const app = { isBusy: true, trials: 0, progress: [] as Progress[] }
-  // By default each call advances the members' time while a watch is open, and leases would expire.
-  d.deliverEvents = () => {}
-  setInterval(() => {
-    d.cluster.run(100)
-    for (const socket of d.sockets) if (!socket.closed) socket.deliver()
-    if (!app.isBusy) return
-    const handle: Handler = (value) => value.a === 2 && ++app.trials && onCandidate(value)
-    config.run(undefined, handle).catch(() => {})
-  }, 100)
-  const start = async (plan: Partial<Plan> = {}, driver = q) =>
-    rollOut(driver, await readConfig(q, 'shop/'), CHANGES, {
-      ...{ stages: [20, 50], bake: 2000, maxWait: 20_000, minSuccesses: 3 },
-      signal: new AbortController().signal,
-      onProgress: (progress) => app.progress.push(progress),
-      ...plan,
-    })
-  const stored = async () =>
-    Object.fromEntries((await q.getAll({ prefix: 'shop/' })).map((e) => [e.key, e.text()]))
-  const untilTrial = async () => {
-    for (let i = 0; i < 300 && app.trials === 0; i++) await sleep(100)
-    expect(app.trials).toBeGreaterThan(0)
+  await q.put('_quorate/schemas/shop/', SCHEMA)
+  const run = (line: string) => quorate(['--endpoints', LOCAL_ORIGIN, ...line.split(' ')])
+  const push = (values: object, flags = '') => {
+    writeFileSync(file, JSON.stringify(values))
+    return run(`config push shop/ ${file} --yes ${flags}`.trim())
   }
-  const messages = async () =>
-    (await q.history({ prefix: 'shop/' })).revisions.flatMap((r) => r.message || []).reverse()
-  return { d, q, client, config, app, start, stored, untilTrial, messages }
+  const rollout = async () => (await q.call(GetRollout, { prefix })).rollout
+  const start = (field = 'a', value = '2') =>
+    q.call(StartRollout, { prefix, changes: [{ field, value: Buffer.from(value) }] })
+  const end = async (promote: boolean) =>
+    q.call(EndRollout, { prefix, id: (await rollout())?.id, promote })
+  /** Returns the rollout's state and the stored fields, such as `RUNNING a=1 b=1`. */
+  const state = async () => {
+    const fields = await q.getAll({ from: 'shop/a', to: 'shop/z' })
+    const texts = fields.map((entry) => `${entry.key.slice(5)}=${entry.text()}`)
+    return [(await rollout())?.state ?? 'NONE', ...texts].join(' ')
+  }
+  /** Runs each step before one of the command's next requests for `path`. */
+  const before = (path: string, ...steps: (() => unknown)[]) => {
+    network.hook = (each) => each === `/v3/${path}` && steps.shift()?.()
+  }
+  await push({ a: 1, b: 1 })
+  return { d, q, network, file, run, push, rollout, start, end, state, before, interrupt }
 }
 
-test('a harmless change is promoted in one revision, and the history tells the story', async () => {
-  const { q, start, stored, untilTrial, config, messages } = await setUp()
-  const running = start({ message: 'Try it' })
-  await untilTrial()
-  expect(await config.get()).toMatchObject({ a: 1, b: 1 })
-  expect(await stored()).toMatchObject(OLD)
-  const { abortReason, revision } = await running
-  expect([abortReason, await stored()]).toEqual([undefined, NEW])
-  const [last] = (await q.history({ prefix: 'shop/' })).revisions
-  expect([last?.revision, last?.changes.length]).toEqual([revision, 3])
-  expect(await messages()).toEqual([
-    'Start rollout: Try it',
-    'Roll out to 20%',
-    'Roll out to 50%',
-    'Promote rollout: Try it',
-  ])
-})
+const skip = () => {}
+const failure = (status: number, code: number) => () =>
+  Response.json({ code, message: 'planted' }, { status })
 
-test('the promotion of a file records a push in the same revision', { tags: 'slow' }, async () => {
-  const { q, start } = await setUp()
-  const write = (await readPushRecord(q, 'shop/')).update(new Map([['a', Buffer.from('2')]]))
-  const { revision } = await start({ stages: [50], write })
-  expect((await q.get('_quorate/pushes/shop/'))?.revision).toBe(revision)
-})
+describe('following', () => {
+  const SET = 'config set shop/ a=2 b=1 --rollout'
 
-test.each<[string, Handler]>([
-  ['throws', failing],
-  ['responds with 503', () => new Response(null, { status: 503 })],
-  ['hangs', () => new Promise(() => {})],
-])('a change is aborted in the first stage if the app %s', async (_, handler) => {
-  const { q, app, start, stored, messages } = await setUp(handler)
-  const { abortReason, revision } = await start()
-  expect(abortReason).toMatch(/^at 20%, trial (\d+) of \1 failed \(100.0%\), control 0 of \d+/)
-  expect([await stored(), (await messages()).at(-1)]).toEqual([
-    OLD,
-    `Abort rollout: ${abortReason}`,
-  ])
-  await q.settle(revision)
-  const { trials } = app
-  await sleep(3000)
-  expect(app.trials).toBe(trials)
-})
-
-test('a stage does not pass without traffic, or before it has settled and baked', {
-  tags: 'slow',
-}, async () => {
-  const { app, start, stored } = await setUp()
-  app.isBusy = false
-  expect((await start()).abortReason).toMatch(/^at 20%, too little evidence: trial no requests/)
-  const states = new Set(app.progress.map(({ stage, state }) => `${stage} ${state}`))
-  expect([...states]).toEqual(['0 measuring', '1 settling', '1 baking', '1 waiting'])
-  expect(await stored()).toEqual(OLD)
-})
-
-test('a stage bakes again if the member loses its counts', { tags: 'slow' }, async () => {
-  const { d, app, start } = await setUp()
-  const running = start({ stages: [50], bake: 10_000 })
-  while (!app.progress.some((p) => p.state === 'baking' && p.remainingMs < 2000)) await sleep(100)
-  d.cluster.m1.restart()
-  const restartedAt = Date.now()
-  expect((await running).abortReason).toBeUndefined()
-  expect(Date.now() - restartedAt).toBeGreaterThan(10_000)
-})
-
-test('a check can veto a stage, and must finish in time', { tags: 'slow' }, async () => {
-  const { start, stored } = await setUp()
-  const check = vi.fn(async (percent: number) => void (percent === 50 && failing()))
-  expect((await start({ check })).abortReason).toBe('the request failed')
-  expect(check.mock.calls.map(([percent]) => percent)).toEqual([20, 50])
-  const hanging = await start({ check: () => new Promise(() => {}) })
-  expect([hanging.abortReason, await stored()]).toEqual(['at 20%, the check did not finish', OLD])
-})
-
-describe('another client ends the rollout', () => {
-  const ENDINGS: [string, (q: Client) => Promise<unknown>, RegExp][] = [
-    ['sets a field', (q) => q.put('shop/sale', 'false'), /shop\/sale has changed/],
-    ['writes the same value', (q) => q.put('shop/a', '1'), /shop\/a has changed/],
-    ['deletes a field', (q) => q.delete('shop/b'), /shop\/b has changed/],
-    ['aborts', (q) => deleteCandidate(q, 'shop/', 'Abort'), /deleted/],
-    [
-      'rolls back, although no field differs',
-      async (q) => q.config(Shop).rollback((await q.get('shop/b'))?.revision ?? 0n),
-      /deleted/,
-    ],
-  ]
-
-  test.each(ENDINGS)('if it %s', { tags: 'slow' }, async (_, end, reason) => {
-    const { q, start, stored, untilTrial } = await setUp()
-    const running = start()
-    await untilTrial()
-    await end(q)
-    const after = await stored()
-    delete after[KEY]
-    expect((await running).abortReason).toMatch(reason)
-    expect(await stored()).toEqual(after)
+  test.each([
+    [true, 0, 'promoted', 'PROMOTED a=2 b=1'],
+    [false, 6, 'aborted', 'ABORTED a=1 b=1'],
+  ])('prints each state once (promoted: %s)', async (promote, code, last, stored) => {
+    const { run, before, end, state, network } = await setUp()
+    before('rollout/get', skip, skip, skip, skip, () => end(promote))
+    const { out, ...rest } = await run(`${SET} --json`)
+    const lines = out.trim().split('\n')
+    expect(lines.map((line) => JSON.parse(line))).toMatchObject([
+      { state: 'running', fields: ['a'] },
+      { state: last, settled: true },
+    ])
+    expect([rest.code, await state()]).toEqual([code, stored])
+    expect(network.paths.at(-1)).toContain('settle')
   })
 
-  test.each(ENDINGS)('if it %s just before the promotion', { tags: 'slow' }, async (_, end) => {
-    const { q, client, start, stored } = await setUp()
-    let isPromoting = false
-    let after: Record<string, string> = {}
-    const driver = client(async (path) => {
-      isPromoting ||= path === '/v3/schema'
-      if (!isPromoting || path !== '/v3/kv/txn' || Object.keys(after).length > 0) return
-      await end(q)
-      after = await stored()
-    })
-    expect((await start({ stages: [50] }, driver)).abortReason).toBeDefined()
-    delete after[KEY]
-    expect(await stored()).toEqual(after)
+  test('passes on the options', async () => {
+    const { run, rollout } = await setUp()
+    const { code } = await run(`${SET} --stages 5,20% --deadline 2h -m why --detach`)
+    const { stages, message, deadline = 0n, started_at = 0n } = (await rollout()) ?? {}
+    expect([code, stages, message, deadline - started_at]).toEqual([0, [5, 20], 'why', 7_200_000n])
   })
-})
 
-test('nested keys do not end a rollout, and a second rollout cannot start', {
-  tags: 'slow',
-}, async () => {
-  const { q, start, stored, untilTrial } = await setUp()
-  const running = start()
-  await untilTrial()
-  await q.put('shop/locks/a', 'x')
-  await expect(start()).rejects.toThrow('a rollout is already running under "shop/"')
-  expect((await running).abortReason).toBeUndefined()
-  expect(await stored()).toEqual({ ...NEW, 'shop/locks/a': 'x' })
-})
-
-test('an abort removes a candidate without a lease, which blocks every rollout', async () => {
-  const { q, start, stored } = await setUp()
-  await q.put(KEY, 'from export --leased')
-  await expect(start()).rejects.toThrow('already running')
-  await deleteCandidate(q, 'shop/', 'Abort')
-  expect(await stored()).toEqual(OLD)
-})
-
-test('a change that the cluster would reject does not start', async () => {
-  const { q, start, messages } = await setUp()
-  await q.put(`${SCHEMA_KEY_PREFIX}shop/`, '{"additionalProperties":{"maximum":1}}')
-  await expect(start()).rejects.toMatchObject({ reason: 'invalidValue' })
-  expect(await messages()).toEqual([])
-})
-
-test('an interrupted driver does not delete the candidate of a later rollout', async () => {
-  const { q, start, untilTrial } = await setUp()
-  const running = start()
-  await untilTrial()
-  const lease = await q.lease(60)
-  await q.delete(KEY)
-  await q
-    .txn()
-    .then(op.put(KEY, 'later', { lease }))
-    .commit()
-  await running
-  expect(await q.get(KEY).text()).toBe('later')
-})
-
-test('a driver that dies at any of its writes leaves the old or the new configuration', {
-  tags: 'slow',
-}, async () => {
-  const outcomes = new Set<string>()
-  for (let step = 1, isDead = true; isDead; step++) {
-    vi.clearAllTimers()
-    const { client, start, stored, config } = await setUp()
-    let steps = 0
-    isDead = false
-    const driver = client((path) => {
-      isDead ||= /txn|grant|revoke/.test(path) && ++steps === step
-      return isDead && new Promise(() => {})
+  test('finds its result after another rollout has been promoted', async () => {
+    const { run, before, end, start } = await setUp()
+    before('rollout/get', skip, skip, async () => {
+      await end(false)
+      await start('b')
+      await end(true)
     })
-    let hasFinished = false
-    start({ stages: [50] }, driver)
-      .catch(() => {})
-      .then(() => (hasFinished = true))
-    while (!isDead && !hasFinished) await sleep(100)
-    await sleep(13_000)
-    const result = await stored()
-    expect([OLD, NEW], `step ${step}`).toContainEqual(result)
-    for (let i = 0; i < 20; i++) expect(await config.run(i, (_, t) => t.isTrial)).toBe(false)
-    outcomes.add(result['shop/a'] ?? '')
-    for (const old of clients.splice(0)) old.close()
-  }
-  expect([...outcomes]).toEqual(['1', '2'])
-})
+    expect(await run(SET)).toMatchObject(result(6, 'Aborted'))
+  })
 
-test('a rollout survives the loss of the member that counts its outcomes', {
-  tags: 'slow',
-}, async () => {
-  // In a sleeping cluster, a call would advance the members' time to the expiry of the lease.
-  const d = new Deployment({}, LOCAL_ORIGIN, new Cluster({ alwaysAwake: true }))
-  const { start, stored, untilTrial } = await setUp(undefined, d)
-  const running = start({ stages: [50] })
-  await untilTrial()
-  d.cluster.m1.partition()
-  d.unreachable.add('default/m1')
-  expect([(await running).abortReason, await stored()]).toEqual([undefined, NEW])
-})
-
-/** Runs three stages as the driver would, with 50 samples per second and group at most. */
-function simulate(requestsPerSecond: number, trialRate: number, bakeSeconds: number): number {
-  for (const percent of [1, 10, 50]) {
-    const counts = { ...NO_OUTCOMES }
-    for (let polls = 0; ; polls++) {
-      for (const [group, share, rate] of [
-        ['trial', percent, trialRate],
-        ['control', 100 - percent, 0.005],
-      ] as const) {
-        const samples = Math.min(SAMPLES_PER_SECOND, (requestsPerSecond * share) / 100) / 2
-        for (let n = samples - Math.random(); n > 0; n--)
-          counts[`${group}_${Math.random() < rate ? 'failures' : 'successes'}`]++
-      }
-      const verdict = verdictOf(counts, 20)
-      if (verdict === 'harmful' || polls > 2 * (bakeSeconds + 1800)) return percent
-      if (verdict === 'healthy' && polls >= 2 * bakeSeconds) break
+  test('survives an outage', async () => {
+    const { run, network, end } = await setUp()
+    let outageEnd: number | undefined
+    network.hook = (path) => {
+      if (!network.paths.includes('/v3/rollout/start') || path === '/v3/rollout/start') return
+      outageEnd ??= Date.now() + 120_000
+      if (Date.now() < outageEnd) return failure(503, 14)()
+      network.hook = skip
+      return end(true)
     }
+    expect(await run(SET)).toMatchObject(result(0, 'Retrying.\nThe cluster responds again.\n'))
+  })
+
+  test('does not succeed if the promotion has not settled', async () => {
+    const { run, network, end, rollout } = await setUp()
+    network.hook = async (path) => {
+      if (path.includes('settle')) return failure(403, 7)()
+      return (await rollout())?.state === 'RUNNING' && end(true)
+    }
+    const out = expect.stringMatching(/"promoted".*"settled":false/)
+    expect(await run(`${SET} --json`)).toMatchObject({ code: 8, out })
+  })
+
+  test('stops at Ctrl+C, and the rollout continues', async () => {
+    const { run, before, interrupt, state, end } = await setUp()
+    before('rollout/get', skip, skip, interrupt)
+    expect(await run(SET)).toMatchObject(result(9, 'quorate config abort shop/'))
+    expect(await state()).toBe('RUNNING a=1 b=1')
+    before('rollout/get', skip, skip, () => end(true))
+    expect(await run('config rollout shop/ --follow')).toMatchObject(result(0, 'Promoted'))
+  })
+
+  test.each([
+    ['config set shop/ a=x --rollout', 1, 'invalid values'],
+    ['config set shop/ a=1 --rollout', 0, 'Nothing to change'],
+    ['config set shop/ a=2 --stages 10', 128, '--stages requires --rollout'],
+    ['config set shop/ a=2 --rollout --bake 0s', 1, 'at least 1s'],
+    ['config set shop/ a=2 --rollout --ignore nonsense', 1, 'the signals to ignore'],
+    ['config rollout shop/ a=2 --bake 5s --check x', 128, 'set shop/ a=2 --bake 5s --rollout\n'],
+    ['config rollout shop/ --file=f.json', 128, '2379 config push shop/ f.json --yes --rollout\n'],
+  ])('%s starts and writes nothing', async (line, code, text) => {
+    const { run, state } = await setUp()
+    expect(await run(line)).toMatchObject(result(code, text))
+    expect(await state()).toBe('NONE a=1 b=1')
+  })
+})
+
+describe('ending', () => {
+  test.each([
+    ['config abort shop/', 'the abort is in effect', 'ABORTED a=1 b=1'],
+    ['config promote shop/', 'the promotion is in effect', 'PROMOTED a=1 b=1 c=2'],
+    ['config set shop/ --reset c', 'Ended the rollout of c=2', 'ABORTED a=1 b=1'],
+    ['config set shop/ b=2', 'the rollout of c=2 is running', 'RUNNING a=1 b=2'],
+    ['config rollback shop/ --to 3', 'Ended the rollout of c=2', 'ABORTED a=1 b=1'],
+    ['config get shop/', 'the rollout of c=2 is running', 'RUNNING a=1 b=1'],
+  ])('%s says "%s"', async (line, text, stored) => {
+    const { run, start, state } = await setUp()
+    await start('c')
+    expect(await run(line)).toMatchObject(result(0, text))
+    expect(await state()).toBe(stored)
+  })
+
+  test('an unchanged value ends a rollout, once, and is not rolled out beside it', async () => {
+    const { run, start } = await setUp()
+    await start()
+    expect(await run('config set shop/ a=1 --rollout')).toMatchObject(result(1, 'still running'))
+    expect(await run('config set shop/ a=1')).toMatchObject(result(0, 'Ended the rollout of a=2'))
+    expect((await run('config set shop/ --reset c')).err).not.toContain('Ended')
+  })
+
+  test('an abort settles even if nothing is running', async () => {
+    const { run, network, start, end } = await setUp()
+    for (const text of ['There has been no rollout', 'None is running']) {
+      expect(await run('config abort shop/')).toMatchObject(result(0, text))
+      expect(network.paths.at(-1)).toContain('settle')
+      await start()
+      await end(false)
+    }
+  })
+
+  test.each([
+    ['abort', true, 7, 'already been promoted'],
+    ['promote', false, 6, 'already been aborted'],
+  ])('config %s fails if it comes too late', async (name, promote, code, text) => {
+    const { run, start, end, before } = await setUp()
+    await start()
+    before('rollout/end', () => end(promote))
+    for (const _ of ['while it runs', 'before it runs'])
+      expect(await run(`config ${name} shop/`)).toMatchObject(result(code, text))
+  })
+
+  test('a rollback undoes a promotion that overtakes it', async () => {
+    const { run, start, end, before, state } = await setUp()
+    await start()
+    before('kv/txn', () => end(true))
+    expect((await run('config rollback shop/ --to 3')).code).toBe(0)
+    expect(await state()).toBe('PROMOTED a=1 b=1')
+  })
+})
+
+describe('a push during the rollout of a=2', () => {
+  async function setUpPush() {
+    const fixture = await setUp()
+    await fixture.push({ a: 2, b: 1 }, '--rollout --detach')
+    return fixture
   }
-  return 100
-}
+
+  test.each([
+    [{ a: 1, b: 1 }, '', 1, 'RUNNING a=1 b=1'],
+    [{ a: 1, b: 1 }, '--rollout', 1, 'RUNNING a=1 b=1'],
+    [{ a: 1, b: 1 }, '--dry-run --abort-rollout', 0, 'RUNNING a=1 b=1'],
+    [{ a: 1, b: 1 }, '--abort-rollout', 0, 'ABORTED a=1 b=1'],
+    [{ b: 2 }, '', 1, 'RUNNING a=1 b=1'],
+    [{ a: 3, b: 2 }, '--keep-rollout', 0, 'RUNNING a=1 b=2'],
+    [{ a: 3, b: 2 }, '--abort-rollout', 0, 'ABORTED a=3 b=2'],
+    [{ a: 2, b: 1 }, '', 0, 'RUNNING a=1 b=1'],
+    [{ a: 2, b: 2 }, '--abort-rollout', 0, 'RUNNING a=1 b=2'],
+    [{ a: 2, b: 2 }, '--rollout', 1, 'RUNNING a=1 b=1'],
+    [{ a: 2, b: 2 }, '--rollout --abort-rollout --detach', 0, 'RUNNING a=1 b=1'],
+  ])('of %j with "%s" exits with %i and leaves %s', async (values, flags, code, stored) => {
+    const { push, state } = await setUpPush()
+    expect(await push(values, flags)).toMatchObject(result(code, 'the rollout of a=2'))
+    expect(await state()).toBe(stored)
+  })
+
+  test('of the same file with --rollout follows it', async () => {
+    const { push, before, end } = await setUpPush()
+    before('rollout/get', skip, skip, () => end(false))
+    expect(await push({ a: 2, b: 1 }, '--rollout')).toMatchObject(result(6, 'Aborted'))
+  })
+
+  test.each([1, 2])('with b=%i lets the promotion count as a push', async (b) => {
+    const { push, end, run, state } = await setUpPush()
+    await push({ a: 2, b })
+    await end(true)
+    await run('config set shop/ a=1')
+    expect(await push({ a: 2, b })).toMatchObject(result(1, 'shop/a was set to 1'))
+    await run('config set shop/ a=2')
+    await push({ a: 3, b })
+    expect(await state()).toBe(`PROMOTED a=3 b=${b}`)
+  })
+
+  test('does not store the value after an abort, unless told to', async () => {
+    const { push, end, start, state } = await setUpPush()
+    await end(false)
+    await start('b')
+    await end(false)
+    expect(await push({ a: 2, b: 1 })).toMatchObject(result(1, 'whose rollout was aborted'))
+    expect(await state()).toBe('ABORTED a=1 b=1')
+    await push({ a: 2, b: 1 }, '--overwrite a')
+    expect(await state()).toBe('ABORTED a=2 b=1')
+  })
+
+  test('stores another value after an abort', async () => {
+    const { push, end, state } = await setUpPush()
+    await push({ a: 2, b: 1 })
+    await end(false)
+    await push({ a: 22, b: 1 })
+    expect(await state()).toBe('ABORTED a=22 b=1')
+  })
+})
 
 test.each([
-  [500, 20],
-  [500, 300],
-  [10, 300],
-])(
-  'at %i requests per second and a bake of %i s, the verdicts are right',
-  { tags: 'slow' },
-  (rate, bake) => {
-    const runs = rounds(bake > 20 ? 100 : 300, 3000)
-    const share = (trialRate: number, isCounted: (percent: number) => boolean) =>
-      Array.from({ length: runs }, () => simulate(rate, trialRate, bake)).filter(isCounted).length /
-      runs
-    expect(share(0.005, (percent) => percent < 100)).toBeLessThanOrEqual(0.01)
-    expect(share(0.05, (percent) => percent <= 50)).toBeGreaterThanOrEqual(0.99)
-  },
-)
-
-test.each([0, 10, 500, 20_000, 100_000])('the reports of %i requests per second level off', (n) => {
-  let rate = INITIAL_RATE
-  const perSecond = (percent: number) =>
-    [percent, 100 - percent].reduce(
-      (sum, share) => sum + Math.min((n * share) / 100, (SAMPLES_PER_SECOND * n) / rate),
-      0,
-    )
-  const loads = [0, 0, 0, 1, 10, 50].map((percent) => {
-    const load = perSecond(percent)
-    rate = adjustRate(rate, percent, Math.floor((load * MEASURE_MS) / 1000), MEASURE_MS)
-    return load
-  })
-  expect(Math.max(...loads)).toBeLessThanOrEqual(4 * SAMPLES_PER_SECOND)
-  expect(loads.at(-1)).toBeGreaterThanOrEqual(Math.min(n, 2 * SAMPLES_PER_SECOND) / 4)
+  ['a long value', { a: 1, b: 1, text: 'long '.repeat(20) }],
+  ['a reset', { a: 1 }],
+])('a push does not store %s whose rollout was aborted', async (_, values) => {
+  const { q, push, end } = await setUp()
+  await q.put('_quorate/schemas/shop/', '{"additionalProperties":true}')
+  await push(values, '--rollout --detach')
+  await end(false)
+  expect(await push(values)).toMatchObject(result(1, 'whose rollout was aborted'))
 })
 
-test('a gap in the reports does not make a large fleet report every request', () => {
-  const fleet = 100_000
-  const rate = adjustRate(fleet, 10, 0, MEASURE_MS)
-  expect((2 * SAMPLES_PER_SECOND * fleet) / rate).toBeLessThanOrEqual(400)
+test('a push does not roll out over a change that overtakes it', async () => {
+  const { q, push, before, state } = await setUp()
+  before('rollout/start', () => q.put('shop/a', '0'))
+  expect(await push({ a: 2, b: 1 }, '--rollout')).toMatchObject(result(1, 'changed meanwhile'))
+  expect(await state()).toBe('NONE a=0 b=1')
+})
+
+test('a server without rollouts takes other commands, and rejects a rollout', async () => {
+  const { run, push, network, state } = await setUp()
+  network.hook = (path) => path.includes('/rollout/') && failure(404, 5)()
+  expect((await push({ a: 2, b: 1 })).code).toBe(0)
+  expect((await run('config get shop/')).err).not.toContain('rollout')
+  expect(await push({ a: 3, b: 1 }, '--rollout')).toMatchObject(result(1, 'cannot run rollouts'))
+  expect(await run('config abort shop/')).toMatchObject(result(1, 'cannot run rollouts'))
+  expect(await state()).toBe('NONE a=2 b=1')
+})
+
+test('a value that an app has rejected is shown, as one line of text', async () => {
+  const { q, run, file } = await setUp()
+  const rejection = { field: 'a', mod_revision: (await q.get('shop/a'))?.revision, reason: 'o\ndd' }
+  await q.call(ReportRollout, { prefix, rejections: [rejection] })
+  const line = 'An app has rejected shop/a: o\\ndd\n'
+  expect((await run('config rollout shop/')).out).toContain(line)
+  for (const args of ['get shop/', `diff shop/ ${file}`, 'set shop/ b=2'])
+    expect((await run(`config ${args}`)).err).toContain(line)
+})
+
+test('the history shows a finished rollout as one entry, in words', async () => {
+  const { run } = await setUp()
+  await run('config set shop/ a=2 --rollout --detach -m why')
+  await run('config promote shop/ -m fine')
+  const { out } = await run('config history shop/ --limit 1')
+  expect(out.split('\n').slice(1, 4)).toEqual([
+    '  shop/a  2',
+    '  Result of the rollout of a=2 ("why"):',
+    expect.stringMatching(/^ {4}Promoted as revision 4\. .*fine/),
+  ])
+})
+
+test('export and import leave the keys of rollouts alone', async () => {
+  const { run, start, end, file, state } = await setUp()
+  await start()
+  await end(false)
+  await run(`export shop/ -o ${file}`)
+  expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual({ a: 1, b: 1 })
+  writeFileSync(file, '{"a":3,".rollout/candidate":{}}')
+  expect((await run(`import ${file} shop/ --delete`)).code).toBe(0)
+  expect(await state()).toBe('ABORTED a=3')
 })

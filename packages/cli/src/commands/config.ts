@@ -9,7 +9,8 @@ import { checkPrefix } from '../config/stored.ts'
 import { example, prose } from '../help.ts'
 import { messageOption } from '../message-option.ts'
 import { parseInteger } from '../ranges.ts'
-import { abortRollout, addRolloutOptions, runRollout } from '../rollout/command.ts'
+import { abort, promote, showRollout } from '../rollout/commands.ts'
+import { addRolloutOptions, jsonOption } from '../rollout/start.ts'
 import { addSettleOption } from '../settle.ts'
 import { addHistoryOptions, showHistory } from './history.ts'
 
@@ -17,6 +18,11 @@ import { addHistoryOptions, showHistory } from './history.ts'
 type Define = (name: string, description: string, ...examples: string[]) => Command
 
 const FILE = "JSON or YAML file, or - for stdin (default: the definition's values file)"
+
+const ROLLOUT = `With --rollout, the cluster tries the change on a growing share of users, and stores
+it only if it does no harm. The app must serve requests with config.run. The command follows the
+rollout, and exits with 0 once a promotion has settled, or with 6 after an abort. Ctrl+C only stops
+following it.`
 
 export function register(program: Command): void {
   const config = program
@@ -36,23 +42,26 @@ For a field that is invalid or not set, it shows what the app serves, if it find
     .argument('[prefix]', 'prefix of the configuration, such as shop/')
     .argument('[field]', 'print only the value of this field')
     .action(get)
-  addSettleOption(
+  const setCommand = addSettleOption(
     define(
       'set',
       `Change fields in one transaction.
 
 A string field takes the text as it is, and any other field takes JSON. The validators in
 quorate.config.ts check the named fields, or else the published schema does. If a value is rejected,
-or if neither exists, nothing is written.`,
+or if neither exists, nothing is written. Setting a field ends its rollout, even if it is unchanged.
+
+${ROLLOUT}`,
       'shop/ banner="Summer sale" sale=true -m "Start the sale" --settle',
       'shop/ --reset discount',
+      'shop/ discount=30 --rollout -m "Try a larger discount"',
     ),
   )
     .argument('[field=value...]', 'fields to set')
     .addOption(resetOption())
     .addOption(messageOption())
     .addOption(verifyOption())
-    .action(set)
+  addRolloutOptions(setCommand).action(set)
   registerHistory(define)
   registerRollouts(define)
   registerFiles(define)
@@ -111,15 +120,21 @@ function registerFiles(define: Define): void {
     .argument('[file]', FILE)
     .addOption(overwriteOption())
     .action(diff)
-  addSettleOption(
+  const pushCommand = addSettleOption(
     define(
       'push',
       `Make a configuration match a file, in one transaction. Fields that are not in the file are reset.
 
 It fails if it would undo a change that was made since the last push, which is recorded in the key
-_quorate/pushes/PREFIX. A terminal shows the diff and asks for confirmation. Elsewhere, pass --yes.`,
+_quorate/pushes/PREFIX. A terminal shows the diff and asks for confirmation. Elsewhere, pass --yes.
+
+It leaves the fields of a running rollout alone, and fails if the file has other values for them.
+Without --rollout, it also fails if the file has a value whose rollout was aborted.
+
+${ROLLOUT}`,
       'shop/ --yes -m "Release 12"',
       'shop/ --overwrite checkout',
+      'shop/ --yes --rollout',
     ),
   )
     .argument('[file]', FILE)
@@ -127,30 +142,47 @@ _quorate/pushes/PREFIX. A terminal shows the diff and asks for confirmation. Els
     .option('--dry-run', 'check the file and show the changes without making them')
     .option('-y, --yes', 'push without a confirmation')
     .addOption(messageOption())
-    .action(push)
+    .option('--keep-rollout', 'if the file disagrees with a rollout, push only the other fields')
+    .addOption(
+      new Option('--abort-rollout', 'abort a rollout that is in the way').conflicts('keepRollout'),
+    )
+  addRolloutOptions(pushCommand).action(push)
 }
 
 function registerRollouts(define: Define): void {
-  addRolloutOptions(
-    define(
-      'rollout',
-      `Change fields for a growing share of users, and undo the change if their requests fail.
+  define(
+    'rollout',
+    `Show the running or last rollout, and the stored values that apps have rejected.
 
-The app must serve requests with config.run. The fields change only after the last stage, and the
-rollout ends if this command does. Exits with 0 if the change was promoted, and with 1 otherwise.`,
-      'shop/ discount=30 -m "Try a larger discount"',
-      'shop/ discount=30 --stages 5,50 --bake 10m --check ./smoke-test.sh',
-    ),
+To start one, add --rollout to "config set" or "config push".`,
+    'shop/',
+    'shop/ --follow',
   )
-    .argument('[field=value...]', 'fields to set, as in "config set"')
-    .option('--file <file>', 'roll out what "config push" would change, instead of assignments')
-    .addOption(overwriteOption())
-    .addOption(resetOption())
+    .option('--follow', 'wait for the result; exit with 0 once a promotion has settled')
+    .addOption(jsonOption())
+    // The action explains the arguments that used to start a rollout.
+    .allowExcessArguments()
+    .allowUnknownOption()
+    .action(showRollout)
+  define(
+    'abort',
+    `Abort the running rollout, and wait until no reader has its change.
+
+It also succeeds if none is running, so monitoring can call it at any time. If the last rollout was
+promoted, it changes nothing and exits with 7.`,
+    'shop/ -m "Support is getting complaints"',
+  )
     .addOption(messageOption())
-    .action(runRollout)
-  define('abort', 'End a rollout, and wait until no reader has its candidate.', 'shop/')
+    .action(abort)
+  define(
+    'promote',
+    `Store the change of the running rollout now, and wait until every reader has it.
+
+It does not wait for evidence. If the last rollout was aborted, it changes nothing and exits with 6.`,
+    'shop/ -m "Checked by hand"',
+  )
     .addOption(messageOption())
-    .action(abortRollout)
+    .action(promote)
 }
 
 function resetOption(): Option {
@@ -158,7 +190,10 @@ function resetOption(): Option {
 }
 
 function overwriteOption(): Option {
-  return fieldsOption('--overwrite <field>', 'undo a change that was made since the last push')
+  return fieldsOption(
+    '--overwrite <field>',
+    'undo a change since the last push, or store an aborted value',
+  )
 }
 
 function fieldsOption(flags: string, description: string): Option {

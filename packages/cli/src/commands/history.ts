@@ -16,6 +16,8 @@ import { show } from '../output/show.ts'
 import { type Paint, paintFor, print, printable } from '../output/terminal.ts'
 import { isFolder, missingPrefix } from '../prefix-hint.ts'
 import { parseInteger, parseKeys, type RangeOptions, rangeOptions } from '../ranges.ts'
+import { formatFigures, formatState, nameOf } from '../rollout/describe.ts'
+import { parseResult } from '../rollout/state.ts'
 import { keyHistory, progressPolling, type Version } from '../versions.ts'
 
 interface HistoryOptions extends RangeOptions {
@@ -172,11 +174,22 @@ async function printHistory(
       isCompacted = true
       await note(`History before revision ${item.compacted} has been compacted.`)
     } else {
-      await print(formatOrigin(item, paint))
+      const results = item.changes.map(({ key, entry }) =>
+        parseResult(key, entry?.value, item.revision),
+      )
+      // A result says all that the cluster's own message does.
+      const isRepeated =
+        results.some(Boolean) && /^Rollout (promot|abort)ed/.test(item.message ?? '')
+      await print(formatOrigin(isRepeated ? { ...item, message: null } : item, paint))
       if (item.truncated) await note('  Some changes are not shown. Select fewer keys to see them.')
       // The previous values are gone after a compaction, so a diff would show every line as new.
-      for (const change of item.changes)
+      for (const change of item.changes.filter((_, i) => !results[i]))
         await print(formatChange(change, withDiff && !isCompacted, paint))
+      for (const result of results)
+        if (result)
+          await print(
+            `  Result of ${nameOf(result)}:\n    ${formatState(result)}${formatFigures(result, '    ')}`,
+          )
     }
   }
   return !isEmpty

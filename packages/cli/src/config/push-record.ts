@@ -4,6 +4,7 @@
  */
 import { type Client, op, QuorateError } from '@quorate/client'
 import type { ConfigWriteOptions } from '@quorate/client/internal'
+import type { Input, KeyValue } from '@quorate/client/rpc'
 import { CommandError, EXIT } from '../errors.ts'
 import { shellWord } from '../output/shell.ts'
 import { hashOf, type Patch, parseValue } from './stored.ts'
@@ -15,6 +16,8 @@ export interface PushRecord {
   matches(name: string, json: Uint8Array | undefined): boolean
   /** Returns what a transaction needs to record a push of these values. */
   update(values: Patch): ConfigWriteOptions
+  /** Returns the same for a rollout, whose promotion puts the record. */
+  companion(values: Patch): Input<KeyValue>
 }
 
 export async function readPushRecord(client: Client, prefix: string): Promise<PushRecord> {
@@ -32,17 +35,22 @@ export async function readPushRecord(client: Client, prefix: string): Promise<Pu
   // has the wrong version. Like a malformed record, it vouches for nothing, not even an absence.
   const isIntact = !entry || (version === entry.version && Object(hashes) === hashes)
   const recorded = new Map(Object.entries(isIntact ? (hashes ?? {}) : {}))
+  const mod_revision = entry?.revision ?? 0n
+  const recordOf = (values: Patch) => {
+    const hashes = Object.fromEntries(Array.from(values, ([name, json]) => [name, hashOf(json)]))
+    return Buffer.from(JSON.stringify({ version: (entry?.version ?? 0) + 1, hashes }))
+  }
   return {
     matches: (name, json) => isIntact && recorded.get(name) === hashOf(json),
     update(values) {
-      const next = Array.from(values, ([name, json]) => [name, hashOf(json)] as const)
       const isCurrent =
-        next.length === recorded.size && next.every(([name, hash]) => recorded.get(name) === hash)
-      const record = { version: (entry?.version ?? 0) + 1, hashes: Object.fromEntries(next) }
+        values.size === recorded.size &&
+        [...values].every(([name, json]) => recorded.get(name) === hashOf(json))
       return {
-        conditions: [op.compare(key, 'mod', '==', entry?.revision ?? 0n)],
-        operations: isCurrent ? [] : [op.put(key, JSON.stringify(record))],
+        conditions: [op.compare(key, 'mod', '==', mod_revision)],
+        operations: isCurrent ? [] : [op.put(key, recordOf(values))],
       }
     },
+    companion: (values) => ({ key: Buffer.from(key), value: recordOf(values), mod_revision }),
   }
 }

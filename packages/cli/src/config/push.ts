@@ -8,6 +8,10 @@ import { printable, warn } from '../output/terminal.ts'
 import { summarizeValue } from '../output/values.ts'
 import { confirm } from '../prompt.ts'
 import { usageError } from '../ranges.ts'
+import { formatNotes, nameOf } from '../rollout/describe.ts'
+import { planTrial, rejectAborted, type TrialOptions } from '../rollout/push.ts'
+import { attach, rollOut } from '../rollout/start.ts'
+import { endRollout, ifRunning, readStatus } from '../rollout/state.ts'
 import {
   checkField,
   checkStoredFields,
@@ -20,11 +24,10 @@ import { loadProject } from './project.ts'
 import { readPushRecord } from './push-record.ts'
 import { previewChanges, reportSaved, showChanges } from './report.ts'
 import { formatProblems, MAX_PROBLEMS, rejectInvalid } from './schemas.ts'
-import { changesOf, commit, readConfig, type StoredConfig } from './stored.ts'
+import { ConcurrentChange, changesOf, commit, readConfig, type StoredConfig } from './stored.ts'
 import { needsTag, readValues, writeValues } from './values-file.ts'
 
-export interface PushOptions {
-  readonly overwrite?: readonly string[]
+interface PushOptions extends TrialOptions {
   readonly dryRun?: boolean
   readonly yes?: boolean
   readonly message?: string
@@ -69,11 +72,12 @@ export async function diff(
   command: Command,
 ): Promise<void> {
   const client = await connect(command)
-  const { config, changes, conflicts } = await planPush(client, prefix, file, options)
-  showChanges(command, config, changes, { conflicts })
+  const { config, status, differences, conflicts } = await compare(client, prefix, file, options)
+  showChanges(command, config, differences, { conflicts })
+  warn(formatNotes(prefix, status))
   await rejectConflicts(client, config, conflicts)
-  if (changes.size === 0) warn('No differences.\n')
-  else if (!options.dryRun) process.exitCode = EXIT.error
+  if (differences.size === 0) warn('No differences.\n')
+  else process.exitCode = EXIT.error
 }
 
 export async function push(
@@ -82,25 +86,47 @@ export async function push(
   options: PushOptions,
   command: Command,
 ): Promise<void> {
-  if (options.dryRun) return diff(prefix, file, options, command)
+  const { message, rollout, dryRun } = options
   const client = await connect(command)
-  const { config, changes, conflicts, write } = await planPush(client, prefix, file, options)
+  const found = await compare(client, prefix, file, options)
+  const { config, status, values, record } = found
+  const running = ifRunning(status.rollout)
+  const plan = planTrial(prefix, running, values, found.differences, options)
+  const { changes, toAbort, agreed } = plan
+  const conflicts = found.conflicts.filter((name) => changes.has(name))
+  if (dryRun) showChanges(command, config, changes, { conflicts })
   await rejectConflicts(client, config, conflicts)
-  if (changes.size > 0 && !options.yes) {
-    previewChanges(config, changes)
-    if (!(await confirm('Push these changes?')))
-      throw new CommandError(
-        'Nothing was written, because the changes were not confirmed.',
-        EXIT.error,
-        'To push without a confirmation, add --yes.',
-      )
+  if (status.rollout && !rollout) await rejectAborted(client, config, plan, options)
+  if (running && !toAbort) warn(`This push leaves the fields of ${nameOf(running)} to it.\n`)
+  if (dryRun) {
+    if (toAbort) warn(`This would end ${nameOf(toAbort)}.\n`)
+    return warn(changes.size === 0 ? 'No differences.\n' : '')
   }
-  const revision = await commit(client, prefix, changes, { ...write, message: options.message })
+  if (rollout || !options.yes) previewChanges(config, changes)
+  const question = rollout ? 'Roll out these changes?' : 'Push these changes?'
+  if (changes.size > 0 && !options.yes && !(await confirm(question)))
+    throw new CommandError(
+      'Nothing was written, because the changes were not confirmed.',
+      EXIT.error,
+      'To push without a confirmation, add --yes.',
+    )
+  if (toAbort) {
+    const { state } = await endRollout(client, prefix, toAbort, { promote: false, message })
+    if (state === 'PROMOTED') throw new ConcurrentChange()
+  }
+  if (rollout && agreed) return attach(command, client, prefix, agreed)
+  if (rollout && changes.size > 0) {
+    if (toAbort) warn(`Ended ${nameOf(toAbort)}.\n`)
+    return rollOut(command, client, config, changes, { companion: record.companion(values) })
+  }
+  // If only the rollout is left to do, its promotion records the push, and its abort does not.
+  const update = running && !toAbort && changes.size === 0 ? {} : record.update(values)
+  const revision = await commit(client, prefix, changes, { guard: found.guard, ...update, message })
   await reportSaved(command, client, config, changes, revision)
 }
 
 /** Compares a file with the stored fields and the last push. Throws if the file is invalid. */
-export async function planPush(
+async function compare(
   client: Client,
   prefix: string,
   file: string | undefined,
@@ -124,17 +150,19 @@ export async function planPush(
   rejectInvalid((await Promise.all(checks)).flat())
   const record = await readPushRecord(client, prefix)
   const { fields, revision } = config
-  const changes = changesOf(config, patch)
-  const conflicts = [...changes.keys()].filter(
+  const differences = changesOf(config, patch)
+  const conflicts = [...differences.keys()].filter(
     (name) => !record.matches(name, fields.get(name)?.value) && !overwrite.includes(name),
   )
   // The file's value must not expire.
-  for (const [name, json] of values) if (fields.get(name)?.lease) changes.set(name, json)
+  for (const [name, json] of values) if (fields.get(name)?.lease) differences.set(name, json)
   const guard = { stored: fields, revision, scope: [...patch.keys()] }
-  return { config, changes, conflicts, write: { guard, ...record.update(values) } }
+  // The guard detects a promotion since the fields were read.
+  const status = await readStatus(client, prefix)
+  return { config, status, values, record, differences, conflicts, guard }
 }
 
-export async function rejectConflicts(
+async function rejectConflicts(
   client: Client,
   { prefix, fields, revision }: StoredConfig,
   conflicts: readonly string[],

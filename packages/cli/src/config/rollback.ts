@@ -1,6 +1,5 @@
 /** `config rollback`. Unlike `quorate rollback`, it validates, and leaves nested keys alone. */
-import { op } from '@quorate/client'
-import { CANDIDATE_KEY, MAX_CHANGED_FIELDS } from '@quorate/client/internal'
+import { MAX_CHANGED_FIELDS } from '@quorate/client/internal'
 import type { Command } from 'commander'
 import { connect } from '../connect.ts'
 import { CommandError, EXIT } from '../errors.ts'
@@ -9,6 +8,8 @@ import { shellWord } from '../output/shell.ts'
 import { warn } from '../output/terminal.ts'
 import { confirm } from '../prompt.ts'
 import { usageError } from '../ranges.ts'
+import { nameOf } from '../rollout/describe.ts'
+import { endRollout, ifRunning, readStatus } from '../rollout/state.ts'
 import { checkStoredFields, isRead, requireSchema, withLocal } from './checks.ts'
 import { previewChanges, reportSaved, showChanges } from './report.ts'
 import { rejectInvalid } from './schemas.ts'
@@ -28,6 +29,7 @@ export async function rollback(prefix: string, options: Options, command: Comman
   const client = await connect(command)
   const past = await withLocal(await readConfig(client, prefix, to))
   requireSchema(past)
+  const running = ifRunning((await readStatus(client, prefix)).rollout)
   const now = await readConfig(client, prefix)
   // The deployed app may have a field that this checkout lacks.
   const names = [...past.fields.keys(), ...now.fields.keys()].filter(
@@ -45,6 +47,7 @@ export async function rollback(prefix: string, options: Options, command: Comman
       EXIT.error,
       `To restore all keys, including nested ones, use "quorate rollback ${shellWord(prefix)} --prefix".`,
     )
+  if (options.dryRun && running) warn(`This would end ${nameOf(running)}.\n`)
   if (options.dryRun) return showChanges(command, now, changes)
   const mustAsk = changes.size > 0 && !options.yes && process.stdin.isTTY && process.stderr.isTTY
   if (mustAsk) {
@@ -53,9 +56,15 @@ export async function rollback(prefix: string, options: Options, command: Comman
       throw new CommandError('Canceled. Nothing was changed.')
   }
   const guard = mustAsk ? { stored: now.fields, revision: now.revision, scope: [] } : undefined
-  const candidate = await client.get(prefix + CANDIDATE_KEY)
-  const operations = candidate ? [op.delete(candidate.key)] : []
-  const revision = await commit(client, prefix, changes, { guard, operations, message })
-  if (candidate) warn('Ended the rollout.\n')
+  const saved = await commit(client, prefix, changes, { guard, message })
+  // The write has ended the rollout only if it has changed one of its fields.
+  const ending = running && endRollout(client, prefix, running, { promote: false, message })
+  const result = await ending?.catch(async (error) => {
+    await reportSaved(command, client, now, changes, saved)
+    throw error
+  })
+  // It was promoted meanwhile, so there is more to restore.
+  if (result?.state === 'PROMOTED') return rollback(prefix, options, command)
+  const revision = result && result.revision > saved ? result.revision : saved
   await reportSaved(command, client, now, changes, revision)
 }

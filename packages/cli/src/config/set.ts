@@ -5,15 +5,18 @@ import type { Command } from 'commander'
 import { connect } from '../connect.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { addName } from '../files/items.ts'
-import { shellWord } from '../output/shell.ts'
+import { retype, shellWord } from '../output/shell.ts'
 import { printable, warn } from '../output/terminal.ts'
 import { usageError } from '../ranges.ts'
+import { alreadyRunning, rollOut } from '../rollout/start.ts'
+import { ifRunning, readStatus } from '../rollout/state.ts'
 import { checkField, isRead, type Rules, requireSchema, withLocal } from './checks.ts'
-import { reportSaved } from './report.ts'
+import { previewChanges, reportSaved } from './report.ts'
 import { allowsType, formatProblems, textToJson } from './schemas.ts'
-import { checkCommit, commit, type Patch, parseValue, readPublished } from './stored.ts'
+import { checkCommit, commit, hashOf, type Patch, parseValue, readPublished } from './stored.ts'
 
-export interface SetOptions {
+interface SetOptions {
+  readonly rollout?: boolean
   readonly reset?: readonly string[]
   readonly verify?: boolean
   readonly message?: string
@@ -32,19 +35,35 @@ export async function set(
 ): Promise<void> {
   const client = await connect(command)
   const { patch, fields, absent } = await readPatch(client, prefix, assignments, options, command)
-  const revision = await commit(client, prefix, patch, options).catch(async (error) => {
+  const before = { prefix, fields, revision: client.revision }
+  const explain = async (error: unknown): Promise<never> => {
     if (isRejection(error)) await rejectFields(client, prefix, patch, new Map(), command)
     throw error
-  })
+  }
+  if (options.rollout) {
+    const running = ifRunning((await readStatus(client, prefix)).rollout)
+    if (running) throw alreadyRunning(prefix, running)
+    // No request could tell an unchanged field from the stored one.
+    const changes = new Map(
+      [...patch].filter(([name, json]) =>
+        json ? hashOf(json) !== hashOf(fields.get(name)?.value) : !absent.has(name),
+      ),
+    )
+    if (changes.size === 0) return reportSaved(command, client, before, changes, client.revision)
+    previewChanges(before, changes)
+    return rollOut(command, client, before, changes).catch(explain)
+  }
+  // An unchanged or absent field is written too, which ends its rollout.
+  const revision = await commit(client, prefix, patch, options).catch(explain)
   // The name of a record's entry may be misspelled, so do not report a reset that deletes nothing.
   const changes = new Map([...patch].filter(([name, json]) => json || !absent.has(name)))
   for (const name of patch.keys())
     if (!changes.has(name)) warn(`${printable(prefix + name)} is not set.\n`)
-  await reportSaved(command, client, { prefix, fields }, changes, revision)
+  await reportSaved(command, client, before, changes, revision)
 }
 
 /** Converts assignments to JSON, and reads the fields that they name. Throws if one is invalid. */
-export async function readPatch(
+async function readPatch(
   client: Client,
   prefix: string,
   assignments: readonly string[],
@@ -160,19 +179,12 @@ async function rejectFields(
 
 /** Returns this command without the rejected fields. It keeps the target, and hides secrets. */
 function commandWithout(command: Command, rejected: Problems): string {
-  const rawArgs: readonly string[] = Object(command.parent?.parent).rawArgs
-  const words = rawArgs.flatMap((word) => /^(--[\w-]+)=(.*)$/s.exec(word)?.slice(1) ?? word)
-  const kept = words.flatMap((word, i) => {
-    const [flag = '', next = ''] = [words[i - 1], words[i + 1]]
-    if (word === '--reset') return rejected.has(next) ? [] : word
-    if (flag === '--reset' && rejected.has(word)) return []
-    // The command then asks for the password.
-    if (word === '--password' || flag === '--password') return []
-    if (flag === '--user') return shellWord(word.replace(/:.*/s, ''))
-    if (/^--.*-token$/.test(flag)) return '<token>'
-    const [, name, text = ''] = /^(.*?)=(.*)$/s.exec(word) ?? []
-    if (name === undefined || !command.args.includes(word, 1)) return shellWord(word)
-    return rejected.has(name) ? [] : `${shellWord(name)}=${shellWord(text)}`
-  })
+  const words = retype(command.parent?.parent)
+  const names = [...rejected.keys()].map(shellWord)
+  const isReset = (i: number) => words[i] === '--reset' && names.includes(words[i + 1] ?? '')
+  const isAssignment = (word: string, i: number) =>
+    names.some((name) => word.startsWith(`${name}=`)) &&
+    !/^(-m|--message)$/.test(words[i - 1] ?? '')
+  const kept = words.filter((word, i) => !isReset(i) && !isReset(i - 1) && !isAssignment(word, i))
   return `quorate ${kept.join(' ')}`
 }

@@ -16,7 +16,6 @@ import {
   temporaryDir,
   waitForUrl,
 } from '../../../../test/harness/processes.ts'
-import { LONG } from '../../../../test/harness/seed.ts'
 
 type Variables = Readonly<Record<string, string | undefined>>
 
@@ -162,12 +161,10 @@ test('a change goes from a pull request to production, as the restricted users',
     await expect(put).rejects.toMatchObject({ code: 'PERMISSION_DENIED' })
   }
 
-  // Even with short stages, a rollout takes too long for every run.
-  if (!LONG) return
-  const config = production.q.config(ANY)
-  const traffic = setInterval(() => void config.run(undefined, () => new Response()), 20)
-  onTestFinished(() => clearInterval(traffic))
-  const quick = `${rollout} --stages 50 --bake 1s --overwrite discount`
-  expect(await runJob('production', quick)).toMatchObject(result(0, 'Promoted as revision'))
+  // The user `ci` needs no other permission for a rollout, and its promotion counts as a push.
+  const promoted = `${rollout} --overwrite discount --detach\nnpx quorate config promote shop/`
+  expect(await runJob('production', promoted)).toMatchObject(result(0, 'Promoted as revision'))
   expect(await production.q.get('shop/discount').text()).toBe('40')
+  const record = await production.q.get('_quorate/pushes/shop/')
+  expect(record?.revision).toBe((await production.q.get('shop/discount'))?.revision)
 }, 600_000)

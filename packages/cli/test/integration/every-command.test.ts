@@ -168,14 +168,17 @@ const ROWS: Readonly<Record<string, () => Promise<void>>> = {
     await asAnn(`config rollback shop/ --to ${revision}`)
     expect(await asAnn('config get shop/')).toBe('banner = "1"\n')
   },
-  async 'config rollout, config abort'() {
+  async 'config rollout, config abort, config promote'() {
     await q.put('trial/limit', '1')
     await q.put('_quorate/schemas/trial/', '{"additionalProperties":true}')
     // Without traffic, no stage passes. rollout.test.ts runs rollouts that have some.
-    await stream('config rollout trial/ limit=2', 'Measuring the traffic')
-    expect(await q.count({ prefix: 'trial/' })).toBe(2)
+    await asAnn('config set trial/ limit=2 --rollout --detach')
+    expect(await asAnn('config rollout trial/')).toContain('The rollout of limit=2 by ann')
     await asAnn('config abort trial/ -m enough')
-    expect([await q.count({ prefix: 'trial/' }), await textOf('trial/limit')]).toEqual([1, '1'])
+    expect(await textOf('trial/limit')).toBe('1')
+    await asAnn('config set trial/ limit=3 --rollout --detach')
+    await asAnn('config promote trial/')
+    expect(await textOf('trial/limit')).toBe('3')
   },
   async 'lock, elect'() {
     await Promise.all([stream('lock door', 'door/'), stream('elect chair ann', '\nann\n')])

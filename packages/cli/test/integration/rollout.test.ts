@@ -1,13 +1,13 @@
 /**
- * Guarded rollouts from end to end. The driver is the CLI, as a user who is not root. The app runs
- * in workerd, and reports through a prefixed binding whose user may only read.
+ * Guarded rollouts from end to end. The CLI starts them, as a user who is not root. The app runs in
+ * workerd, and reports through a prefixed binding whose user may write nothing but reports.
  */
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { type Client, connect } from '@quorate/client'
 import {
-  GetOutcomes,
+  GetRollout,
   RoleAdd,
   RoleGrantPermission,
   UserAdd,
@@ -18,7 +18,6 @@ import { afterAll, beforeAll, describe, expect, type TestContext, test } from 'v
 import { bundle, compatibility } from '../../../../test/harness/cached-bundle.ts'
 import { workerConfig, workerWithMembers } from '../../../../test/harness/miniflare.ts'
 import { launch, root, temporaryDir } from '../../../../test/harness/processes.ts'
-import { NO_OUTCOMES } from '../../src/rollout/verdict.ts'
 import { PASSWORD, ROOT } from './deployment.ts'
 
 const APP = fileURLToPath(new URL('rollout.worker.ts', import.meta.url))
@@ -84,26 +83,37 @@ beforeAll(async () => {
     await q.call(UserAdd, { name, password: PASSWORD })
     await q.call(UserGrantRole, { user: name, role: name })
   }
+  for (const name of ['breaking', 'harmless', 'counted']) {
+    const key = Buffer.from(`shop/${name}/.rollout/report`)
+    await q.call(RoleGrantPermission, { name: 'app', perm: { permType: 'WRITE', key } })
+  }
   expect(await cli('cache-lifetime 500ms', ROOT).exited).toBe(0)
 })
 afterAll(() => miniflare.dispose())
 
-/** Starts to roll out `mode`, and sends requests to new isolates until the driver exits. */
-async function rollOut({ onTestFinished }: TestContext, name: string, mode: string, bake = '2s') {
+/** Starts to roll out `mode` to half of the users. */
+async function rollOut({ onTestFinished }: TestContext, name: string, mode: string, flags: string) {
   await q.put(`shop/${name}/mode`, '"old"')
   await q.put(`_quorate/schemas/shop/${name}/`, '{"properties":{"mode":{"type":"string"}}}')
-  const flags = `--stages 50 --bake ${bake} --min-successes 5 --json`
-  const driver = cli(`config rollout shop/${name}/ mode=${mode} ${flags}`)
-  onTestFinished(() => void driver.child.kill('SIGKILL'))
+  const command = cli(
+    `config set shop/${name}/ mode=${mode} --rollout --stages 50 --bake 1s ${flags}`,
+  )
+  onTestFinished(() => void command.child.kill('SIGKILL'))
+  return command
+}
+
+async function rolloutOf(name: string) {
+  return (await q.call(GetRollout, { prefix: Buffer.from(`shop/${name}/`) })).rollout
+}
+
+/** Sends requests from new users to new isolates, until the rollout has ended. */
+async function sendUntilEnd(name: string): Promise<Served[]> {
   const responses: Served[] = []
-  const sendAll = async () => {
-    while (driver.child.exitCode === null && !driver.child.killed) {
-      responses.push(await get(`${name}/?once&user=${responses.length}`))
-      await sleep(100)
-    }
-    return driver.exited
+  while (((await rolloutOf(name))?.state ?? 'RUNNING') === 'RUNNING') {
+    responses.push(await get(`${name}/?once&user=${responses.length}`))
+    await sleep(100)
   }
-  return { ...driver, exited: sendAll(), responses }
+  return responses
 }
 
 async function get(path: string, signal: AbortSignal | null = null): Promise<Served> {
@@ -116,82 +126,86 @@ async function modesOf(name: string): Promise<Set<string>> {
   return new Set((await Promise.all(users)).map(({ mode }) => mode))
 }
 
-async function storedKeys(name: string): Promise<string[]> {
-  const entries = await q.getAll({ prefix: `shop/${name}/` })
-  return entries.map((entry) => `${entry.key}=${entry.text()}`)
-}
-
 test.concurrent('a breaking change is aborted', async (context) => {
   const { expect } = context
-  const { exited, output } = await rollOut(context, 'breaking', 'throw')
-  expect(await exited, output()).toBe(1)
-  expect(output()).toMatch(/"aborted","reason":"at 50%, trial (\d+) of \1 failed.* control 0 of/)
+  const { exited, output } = await rollOut(context, 'breaking', 'throw', '--min-users 1000')
+  await Promise.race([sendUntilEnd('breaking'), exited])
+  expect(await exited, output()).toBe(6)
+  expect(output()).toMatch(/Aborted at 50%.*100% errors.*Without it: .* 0% errors.*Confirmed/s)
   expect(await modesOf('breaking')).toEqual(new Set(['old']))
-  expect(await storedKeys('breaking')).toEqual(['shop/breaking/mode="old"'])
+  expect(await q.get('shop/breaking/mode').text()).toBe('"old"')
 })
 
-test.concurrent('a harmless change is promoted, and no report is in the history', async (context) => {
+test.concurrent('a harmless change is promoted after Ctrl+C, in one revision', async (context) => {
   const { expect } = context
-  const { exited, output, responses } = await rollOut(context, 'harmless', 'new')
-  expect(await exited, output()).toBe(0)
+  // The time that a new isolate takes to start depends on the machine's load.
+  const flags = '--min-users 2 --ignore latency -m try'
+  const { child, exited, output } = await rollOut(context, 'harmless', 'new', flags)
+  await expect.poll(output, POLL).toContain('Started')
+  child.kill('SIGINT')
+  expect(await exited, output()).toBe(9)
+  const follower = cli('config rollout shop/harmless/ --follow')
+  const responses = await sendUntilEnd('harmless')
+  expect(await follower.exited, follower.output()).toBe(0)
   expect(new Set(responses.map(({ served }) => served))).toEqual(new Set([1]))
   expect(await modesOf('harmless')).toEqual(new Set(['new']))
-  expect(await storedKeys('harmless')).toEqual(['shop/harmless/mode="new"'])
-  const { revisions } = await q.history({ prefix: 'shop/harmless/' })
-  expect(revisions.flatMap(({ user, message }) => (message ? `${user}: ${message}` : []))).toEqual([
-    'ann: Promote rollout',
-    'ann: Roll out to 50%',
-    'ann: Start rollout',
+  expect((await q.history({ prefix: 'shop/harmless/' })).revisions).toMatchObject([
+    { user: 'ann', message: expect.stringMatching(/^Rollout promoted: try\./) },
+    { user: 'root' },
   ])
-  const all = await q.history({ prefix: '' })
-  expect(all.revisions.map(({ user }) => user)).not.toContain('app')
 })
 
-test.concurrent('the candidate expires if the driver is killed', async (context) => {
-  const { expect } = context
-  const { child, exited } = await rollOut(context, 'killed', 'new', '1h')
-  await expect.poll(() => modesOf('killed'), POLL).toContain('new')
-  child.kill('SIGKILL')
-  await exited
-  await expect.poll(() => storedKeys('killed'), POLL).toEqual(['shop/killed/mode="old"'])
-  await expect.poll(() => modesOf('killed'), POLL).toEqual(new Set(['old']))
+test.concurrent('the command does not exit with 0 if the reader of its output exits first', async (context) => {
+  const { child, exited } = await rollOut(context, 'piped', 'new', '--json')
+  child.stdout?.destroy()
+  context.expect(await exited).toBe(9)
 })
 
 const REQUESTS = [
-  ['throws in a new isolate', 'throw', '?once', 'failures'],
-  ['hangs', 'hang', '', 'failures'],
-  ['hangs in a new isolate', 'hang', '?once', 'failures'],
-  ['hangs until its client disconnects', 'hang', '?disconnect', 'failures'],
-  ['succeeds after its client has disconnected', 'slow', '?disconnect', 'successes'],
+  ['throws in a new isolate', 'mode=throw&once', 5],
+  ['hangs', 'mode=hang', 5],
+  ['hangs in a new isolate', 'mode=hang&once', 5],
+  ['hangs until its client disconnects', 'mode=hang&disconnect', 5],
+  ['succeeds after its client has disconnected', 'mode=slow&disconnect', 0],
 ] as const
 
-async function checkCounts(
-  [, mode, query, outcome]: (typeof REQUESTS)[number],
-  { expect }: TestContext,
-) {
-  // Without a driver, the stage stays the same. At this rate, every request is in the sample.
-  await using lease = await q.lease(600)
-  const key = 'shop/counted/.rollout/candidate'
-  const { revision } = await q.put('shop/counted/mode', JSON.stringify(mode))
-  const base = { revision: String(revision), fields: 1 }
-  const candidate = { set: {}, reset: [], stages: [0], stage: 0, rate: 1, base }
-  const created = await q.put(key, JSON.stringify(candidate), { lease, settle: true })
-  const send = async () => {
-    if (query !== '?disconnect') return get(`counted/${query}`).catch(() => {})
-    const [controller, id] = [new AbortController(), crypto.randomUUID()]
-    const response = get(`counted/?id=${id}`, controller.signal).catch(() => {})
-    await expect.poll(() => get('started')).toContain(id)
-    controller.abort()
-    await response
-  }
-  await Promise.all(Array.from({ length: 5 }, send))
-  const request = { key: Buffer.from(key), create_revision: created.revision }
-  await expect
-    .poll(async () => (await q.call(GetOutcomes, request)).stages)
-    .toEqual([{ ...NO_OUTCOMES, [`control_${outcome}`]: 5 }])
+/** Returns how many users of both groups have been counted, and how many of them have failed. */
+async function counted() {
+  const { trial, control } = (await rolloutOf('counted')) ?? {}
+  const groups = [trial, control].flatMap((group) => group ?? [])
+  const failed = groups.reduce((sum, group) => sum + (group.users * group.error_ppm) / 1e6, 0)
+  return { users: groups.reduce((sum, { users }) => sum + users, 0), failed: Math.round(failed) }
 }
 
-// These share one configuration, so they run in turn, but beside the tests above.
-describe.concurrent('a request is counted once', () => {
+/** Starts a rollout that stays in its only stage, and that samples every user. */
+async function startCounting(context: TestContext): Promise<void> {
+  const flags = '--min-users 1000 --ignore errors,latency,traffic --detach'
+  context.expect(await (await rollOut(context, 'counted', 'new', flags)).exited).toBe(0)
+  const percent = () => get('counted/?idle&user=idle').then(() => rolloutOf('counted'))
+  await context.expect.poll(percent, POLL).toMatchObject({ percent: 50 })
+  // Wait until the long-lived isolate has this stage.
+  await q.put('shop/counted/nested/key', '', { settle: true })
+}
+
+async function checkCounts([, query, failed]: (typeof REQUESTS)[number], context: TestContext) {
+  const { expect } = context
+  if (!(await rolloutOf('counted'))) await startCounting(context)
+  const before = await counted()
+  const send = async (): Promise<void> => {
+    const [controller, user] = [new AbortController(), crypto.randomUUID()]
+    const response = get(`counted/?${query}&user=${user}`, controller.signal).catch(() => null)
+    if (query.endsWith('disconnect')) {
+      await expect.poll(() => get('started')).toContain(user)
+      controller.abort()
+    }
+    // On a busy machine, a new isolate can give up on the cluster. It then reports nothing.
+    if ((await response)?.mode === 'fallback') await send()
+  }
+  await Promise.all(Array.from({ length: 5 }, send))
+  await expect.poll(counted).toEqual({ users: before.users + 5, failed: before.failed + failed })
+}
+
+// These share one rollout, so they run in turn, but beside the tests above.
+describe.concurrent('a request is counted', () => {
   test.for(REQUESTS)('if it %s', { concurrent: false }, checkCounts)
 })

@@ -1,6 +1,6 @@
 /**
  * A Hono app that serves `/<name>/` with the configuration of that name. With `?once`, a new isolate
- * serves the request, and no other.
+ * serves the request, and no other. `?mode` overrides the field, and `?idle` does not read it.
  */
 import { env } from 'cloudflare:workers'
 import { Hono } from 'hono'
@@ -22,17 +22,19 @@ const validate = (value: unknown) => ({ value: value as string })
 const fields = { mode: { '~standard': { validate } } as ConfigSchema<string> }
 const app = new Hono()
 let served = 0
-/** The `id` parameters of the requests that have reached their handler. */
+/** The users of the requests that have reached their handler. */
 const started: unknown[] = []
 
-for (const name of ['breaking', 'harmless', 'killed', 'counted']) {
+for (const name of ['breaking', 'harmless', 'counted']) {
   const config = connect(QUORATE).config(
     defineConfig(`shop/${name}/`, { fields, fallback: { mode: 'fallback' } }),
   )
   const middleware = withConfig(config, (c) => c.req.query('user'), { failAfter: 1500 })
   app.get(`/${name}/`, middleware, async (c) => {
-    const { mode } = c.var.config
-    started.push(c.req.query('id'))
+    if (c.req.query('idle') !== undefined) return c.json({})
+    const stored = c.var.config.mode
+    const mode = stored === 'fallback' ? stored : (c.req.query('mode') ?? stored)
+    started.push(c.req.query('user'))
     if (mode === 'throw') throw new Error('planted bug')
     if (mode === 'hang') await new Promise(() => {})
     if (mode === 'slow') await scheduler.wait(750)

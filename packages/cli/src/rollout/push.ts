@@ -1,0 +1,95 @@
+/** Keeps a push from deciding a rollout by accident, or from storing what one has aborted. */
+import type { Client } from '@quorate/client'
+import type { Rollout } from '@quorate/client/rpc'
+import { formatProblems } from '../config/schemas.ts'
+import { hashOf, type Patch, type StoredConfig } from '../config/stored.ts'
+import { CommandError, EXIT } from '../errors.ts'
+import { shellWord } from '../output/shell.ts'
+import { printable } from '../output/terminal.ts'
+import { nameOf } from './describe.ts'
+import { alreadyRunning } from './start.ts'
+import { readResults } from './state.ts'
+
+export interface TrialOptions {
+  readonly rollout?: boolean
+  readonly keepRollout?: boolean
+  readonly abortRollout?: boolean
+  readonly overwrite?: readonly string[]
+}
+
+/** What a push does about the running rollout. */
+export interface TrialPlan {
+  /** What the push changes itself. It leaves the fields of a rollout that continues. */
+  readonly changes: Patch
+  readonly toAbort?: Rollout
+  /** Set if the rollout continues, and has the file's values. */
+  readonly agreed?: Rollout
+}
+
+/** `differences` are those between the file's `values` and the stored fields. */
+export function planTrial(
+  prefix: string,
+  running: Rollout | undefined,
+  values: Patch,
+  differences: Patch,
+  { rollout, keepRollout, abortRollout }: TrialOptions,
+): TrialPlan {
+  if (!running) return { changes: differences }
+  const changes = new Map(differences)
+  for (const { field } of running.changes) changes.delete(field)
+  const agrees = running.changes.every(
+    ({ field, value }) => hashOf(values.get(field)) === hashOf(value.length ? value : undefined),
+  )
+  const needsAnother = rollout && changes.size > 0
+  if (abortRollout && (!agrees || needsAnother)) return { changes: differences, toAbort: running }
+  if (needsAnother) throw alreadyRunning(prefix, running)
+  if (agrees) return { changes, agreed: running }
+  if (keepRollout) return { changes }
+  throw new CommandError(
+    `Nothing was written, because the file disagrees with ${nameOf(running)}, which is running.`,
+    EXIT.error,
+    'To abort it, add --abort-rollout. To let it continue and push only the other fields, add --keep-rollout.',
+  )
+}
+
+/** Throws if a push would store the value of a rollout that is aborted, or is about to be. */
+export async function rejectAborted(
+  client: Client,
+  { prefix, fields }: StoredConfig,
+  { changes, toAbort }: TrialPlan,
+  { overwrite = [] }: TrialOptions,
+): Promise<void> {
+  const results = [...(toAbort ? [toAbort] : []), ...(await readResults(client, prefix))]
+  const problems = new Map<string, string>()
+  for (const [name, json] of changes) {
+    if (overwrite.includes(name)) continue
+    // A later write has superseded an abort.
+    const since = fields.get(name)?.revision ?? 0n
+    const last = results.find((each) => mayHave(each, name, json))
+    if (last === undefined || last.state === 'PROMOTED') continue
+    if (last === toAbort) problems.set(name, `${prefix}${name}: its rollout has not finished`)
+    else if (last.revision >= since) problems.set(name, `${prefix}${name}: ${last.reason}`)
+  }
+  if (problems.size === 0) return
+  const summary = 'Nothing was written, because the file has values whose rollout was aborted'
+  const flags = [...problems.keys()].map((name) => `--overwrite ${shellWord(name)}`)
+  throw new CommandError(
+    formatProblems(
+      summary,
+      [...problems.values()].map((line) => printable(line)),
+    ),
+    EXIT.error,
+    `Change them in the file, or try again with --rollout. To give them to everyone at once, add: ${flags.join(' ')}`,
+  )
+}
+
+/** A result has only a summary of its values, so a long value is compared by its start. */
+function mayHave({ summary }: Rollout, name: string, json: Uint8Array | undefined): boolean {
+  const list = `, ${summary}, `
+  if (json === undefined) return list.includes(`, ${name} reset, `)
+  const text = Buffer.from(json).toString()
+  const [, ...rests] = list.split(`, ${name}=`)
+  return rests.some((rest) =>
+    `${text}, `.startsWith(rest.slice(0, `${text}, `.length).replace(/….*/s, '')),
+  )
+}
