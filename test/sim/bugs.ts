@@ -1040,6 +1040,27 @@ export const BUGS: readonly Bug[] = [
     ' || refresh.age() >= forgetAt',
     '',
   ),
+  bug(
+    'let a rollout outlive a delete of its absent field',
+    300,
+    'member/apply/rollouts.ts',
+    "if (op.kind !== 'deleteRange' && op.kind !== 'rollback') return []",
+    "if (op.kind !== 'rollback') return []",
+  ),
+  bug(
+    'leave rollouts out of a snapshot',
+    300,
+    'member/peer/catch-up.ts',
+    'host.rollouts.restore(rollouts)',
+    '',
+  ),
+  bug(
+    'serve a candidate from a stale copy',
+    300,
+    '../packages/client/src/config/reader.ts',
+    '!stale && content?.entries === entries',
+    'content?.entries === entries',
+  ),
 ]
 
 export function findBug(name: string): Bug {

@@ -42,6 +42,8 @@ const OUTCOMES: readonly Outcome[] = [
 ]
 /** Indexed by Rollout.State. */
 const STATES = ['running', 'promoted', 'aborted']
+/** A rejected stored value takes as much work as this many reports. */
+const REJECTION_COST = 4
 
 type Rollout = Messages['Rollout']
 
@@ -187,8 +189,10 @@ export class RolloutCalls {
     const account = accountOf(call).principal
     if (!this.#rateLimit.tryTake(account)) throw Errors.tooManyRequests()
     const rejections = request.rejections.slice(0, MAX_ROLLOUT_FIELDS)
-    if (id === 0)
+    if (id === 0) {
+      this.#rateLimit.take(account, REJECTION_COST * rejections.length)
       for (const rejection of rejections) this.#rejections.add(prefix, rejection, account)
+    }
     const outcome = OUTCOMES[request.outcome]
     if (rollout?.step === request.step && outcome !== undefined) {
       const [first] = rejections

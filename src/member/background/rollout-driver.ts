@@ -49,6 +49,8 @@ export interface RolloutDriverHost {
   runTurnSoon(): void
 }
 
+type Status = Figures & { readonly reason: string }
+
 /** This member's work on one step of a rollout. Times are in milliseconds since the epoch. */
 interface Step {
   readonly rollout: Running
@@ -62,6 +64,7 @@ interface Step {
   saveAt: number
   isProposing: boolean
   retryMs: number
+  status?: { readonly at: number; readonly value: Status }
 }
 
 export class RolloutDriver {
@@ -83,6 +86,7 @@ export class RolloutDriver {
     const now = this.#ports.clock.now()
     step.tally = this.#tallyOf(step)
     step.tally.add(report, now)
+    delete step.status
     step.saveAt = Math.min(step.saveAt, now + SAVE_MS)
     if (Math.abs(now - step.judgedAt) >= JUDGE_MS) step.dueAt = now
     return true
@@ -93,10 +97,16 @@ export class RolloutDriver {
   }
 
   /** Returns the current figures, and what the rollout is waiting for. */
-  status(rollout: Running): Figures & { readonly reason: string } {
-    const tally = this.#tallyOf(this.#stepOf(rollout))
-    const decision = decide(rollout.plan, rollout.position, tally, this.#ports.clock.now())
-    return { ...tally.figures, reason: decision.kind === 'wait' ? decision.reason : 'Moving on.' }
+  status(rollout: Running): Status {
+    const step = this.#stepOf(rollout)
+    const now = this.#ports.clock.now()
+    // Any reader may poll, so a poll must not cost a verdict.
+    if (step.status && Math.abs(now - step.status.at) < JUDGE_MS) return step.status.value
+    const tally = this.#tallyOf(step)
+    const decision = decide(rollout.plan, rollout.position, tally, now)
+    const reason = decision.kind === 'wait' ? decision.reason : 'Moving on.'
+    step.status = { at: now, value: { ...tally.figures, reason } }
+    return step.status.value
   }
 
   /** Encodes an entry for a rollout, with this member's figures. */

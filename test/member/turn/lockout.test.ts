@@ -2,7 +2,13 @@
 // @module-tag slow
 import { afterAll, expect, onTestFailed, test } from 'vitest'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
-import { MAX_APPLY_LAG, SLICE_BYTES, SLICE_ROWS, SMALL_WRITE_OPS } from '../../../src/limits.ts'
+import {
+  MAX_APPLY_LAG,
+  MAX_ROLLOUT_FIELDS,
+  SLICE_BYTES,
+  SLICE_ROWS,
+  SMALL_WRITE_OPS,
+} from '../../../src/limits.ts'
 import { SKIPPED_PER_ROW } from '../../../src/mvcc/model/limits.ts'
 import type { SqlValue } from '../../../src/ports.ts'
 import { requestFromJSON } from '../../../src/proto/json/protojson.ts'
@@ -34,7 +40,7 @@ const TURN_MS = 2
 const HEAD_START_MS = 10 * TURN_MS
 const VICTIM_LEASE = 1_000_000
 /** Any other outcome means that the attack is malformed, and so tests nothing. */
-const OUTCOMES = ['ok', 'scanTooLarge', 'tooManyRequests']
+const OUTCOMES = ['ok', 'scanTooLarge', 'tooManyRequests', 'tooManyRollouts']
 
 function toCall([rpc, request]: JsonCall): ICall {
   return {
@@ -162,7 +168,30 @@ const SMALL_WRITES: Attack = {
   ],
 }
 
-const each = test.for([...ATTACKS, SMALL_WRITES].map((attack) => [attack.name, attack] as const))
+const rolloutOf = (n: number) => ({ prefix: btoa(`evil/rollout${n}/`) })
+const fields = (n: number) => times(MAX_ROLLOUT_FIELDS, (i) => ({ field: `${n}-${i}` }))
+const startRollout = (n: number): JsonCall => [
+  'StartRollout',
+  { ...rolloutOf(n), changes: fields(n).map((f) => ({ ...f, value: btoa('1'.repeat(1400)) })) },
+]
+
+/** The attacker's rollouts end when its user is deleted, which the benchmark does not do. */
+const ROLLOUT_ATTACKS: readonly Attack[] = [
+  { name: 'starts of large rollouts', count: BURST, call: startRollout },
+  {
+    name: 'polls of a large rollout',
+    setup: [startRollout(1000)],
+    call: () => ['GetRollout', { ...rolloutOf(1000), serializable: true }],
+  },
+  {
+    name: 'reports of rejected values',
+    call: (n) => ['ReportRollout', { ...rolloutOf(0), rejections: fields(n) }],
+  },
+]
+
+const each = test.for(
+  [...ATTACKS, SMALL_WRITES, ...ROLLOUT_ATTACKS].map((attack) => [attack.name, attack] as const),
+)
 
 each('no one is locked out by %s', { timeout: 120_000 }, ([, attack]) => {
   // Loading takes seconds, so the tests share a cluster until an attack succeeds.
@@ -186,6 +215,7 @@ each('no one is locked out by %s', { timeout: 120_000 }, ([, attack]) => {
     keepalive: keepAlive(VICTIM_LEASE, good),
     'cache refresh': { ...toCall(['Range', refresh]), ...good },
     'cache refresh with an API key': { ...toCall(['Range', refresh]), ...keyed },
+    report: { ...toCall(['ReportRollout', { prefix: btoa('good/') }]), ...good },
     "the attacker's own put": put('evil/key', 'v', evil),
   }
   cluster.leader.as(evil).batch((attack.setup ?? []).map(toCall))

@@ -37,6 +37,7 @@ import { describeFailure, type RunOptions, type RunResult } from '../result.ts'
 import { App, requireClientError } from './app.ts'
 import { checkAvailability } from './availability.ts'
 import { FreshnessChecker } from './freshness.ts'
+import { checkRollouts } from './rollouts.ts'
 import { BULK, PREFIX, SettledWrites } from './settled-writes.ts'
 
 const INITIAL_REGIONS = ['wnam', 'weur', 'apac']
@@ -78,6 +79,7 @@ export async function runSettle(options: RunOptions): Promise<RunResult> {
   try {
     await scenario.run(options.seconds)
     await checkAvailability(options, faults, trace)
+    await checkRollouts(options, faults, trace)
   } catch (error) {
     failure = describeFailure(error)
   } finally {
