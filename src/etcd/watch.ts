@@ -37,6 +37,8 @@ export type WatchRequest =
 const FIRST_KEY = Uint8Array.of(0)
 const NOPUT = 0
 const NODELETE = 1
+/** The field number of a WatchResponse's events. */
+const EVENTS_FIELD = 11
 const decoder = new TextDecoder()
 
 /** Decodes a WatchRequest. The keys are copied, because a watch outlives its request. */
@@ -146,6 +148,22 @@ export function decodeWatchStatus(message: Uint8Array): WatchFields {
   return status
 }
 
+/**
+ * Splits a WatchResponse between its events, into parts of about `bytes` bytes. The first part also
+ * has all other fields, because the events come last.
+ */
+export function* splitWatchResponse(message: Uint8Array, bytes: number): Generator<Uint8Array> {
+  let start = 0
+  for (const r = new WireReader(message); !r.done; ) {
+    const tag = r.tag()
+    r.skip(tag & 7)
+    const isFull = tag >>> 3 === EVENTS_FIELD && r.pos - start >= bytes
+    if (!isFull && !r.done) continue
+    yield message.subarray(start, r.pos)
+    start = r.pos
+  }
+}
+
 /** Encodes an event as one element of a response's `events`. */
 export function encodeEvent(
   encoding: WatchEncoding,
@@ -157,7 +175,7 @@ export function encodeEvent(
   writeKeyValue(w, 2, kv)
   w.number(1, deleted ? 1 : 0)
   const json = encoding === 'json' ? decoder.decode(writeJSON('Event', w.view())) : null
-  w.submessage(11, 0)
+  w.submessage(EVENTS_FIELD, 0)
   return { data: json ?? w.view(), size: w.mark }
 }
 

@@ -80,6 +80,13 @@ export const LONG_RESPONSE_FROM_BYTES = 64 * KiB
 /** The memory charged for a streamed response in addition to its current page. */
 export const LONG_RESPONSE_OVERHEAD_BYTES = 32 * KiB
 
+/**
+ * The size of the stream responses that the edge converts to JSON for one account at a time. If
+ * exceeded: other requests run before the conversion continues. Test:
+ * `test/worker/gateway/fair-time.test.ts`
+ */
+export const JSON_SLICE_BYTES = 128 * KiB
+
 /** The chunk size of a streamed response. */
 export const LONG_RESPONSE_CHUNK_BYTES = 64 * KiB
 

@@ -1,11 +1,15 @@
 /** The JSON encoding of etcd's gateway. */
 
 import { concat } from '../../base/bytes.ts'
-import type { Rpc } from '../../etcd/generated/rpcs.ts'
+import { RPCS, type Rpc } from '../../etcd/generated/rpcs.ts'
+import { splitWatchResponse } from '../../etcd/watch.ts'
+import { JSON_SLICE_BYTES } from '../../limits.ts'
+import type { Reservation } from '../../ports.ts'
 import { PagedJSON, requestFromJSON, writeJSON } from '../../proto/json/protojson.ts'
 import { readBody } from '../http/body.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import type { ResponseEncoding } from '../service/paging.ts'
+import type { Conversion } from './fair-time.ts'
 
 const RESULT_START = new TextEncoder().encode('{"result":')
 const RESULT_END = new TextEncoder().encode('}\n')
@@ -13,6 +17,30 @@ const RESULT_END = new TextEncoder().encode('}\n')
 /** Encodes one response of a stream as a line: `{"result":…}`. */
 export function resultLine(rpc: Rpc, response: Uint8Array): Uint8Array {
   return concat([RESULT_START, writeJSON(rpc.response, response), RESULT_END])
+}
+
+/**
+ * Like `resultLine`, but converts a large watch response in slices. `memory` grows with the
+ * unfinished line, and the caller must release it.
+ */
+export function* resultLineInSlices(
+  rpc: Rpc,
+  response: Uint8Array,
+  memory: Reservation,
+): Conversion<Uint8Array> {
+  if (rpc !== RPCS.Watch || response.length <= JSON_SLICE_BYTES) {
+    yield response.length
+    return resultLine(rpc, response)
+  }
+  const json = new PagedJSON(rpc.response, 'events')
+  const parts: Uint8Array[] = []
+  for (const slice of splitWatchResponse(response, JSON_SLICE_BYTES)) {
+    yield slice.length
+    const part = parts.length === 0 ? json.first(slice) : json.more(slice)
+    parts.push(part)
+    memory.resize(memory.bytes + part.length)
+  }
+  return concat([RESULT_START, ...parts, json.last(), RESULT_END])
 }
 
 /**

@@ -18,7 +18,8 @@ import { toEtcdError } from '../logging/log.ts'
 import type { MessageStream, StreamBatch } from '../service/responses.ts'
 import { type ResponseStream, streamOfOne } from '../service/responses.ts'
 import { isUnary, openStream, unary } from '../service/service.ts'
-import { JSON_ENCODING, readRequest, resultLine } from './json.ts'
+import { convertFairly } from './fair-time.ts'
+import { JSON_ENCODING, readRequest, resultLineInSlices } from './json.ts'
 import { RequestBody } from './request-body.ts'
 
 const encoder = new TextEncoder()
@@ -95,6 +96,7 @@ function toLineStream(
   onEnd: () => void,
 ): ReadableStream<Uint8Array> {
   const { memory, owner, trace } = responses.call.context
+  const { signal } = responses.call
   const lineInFlight = memory.open(owner)
   let batch = first.values()
   let isCanceled = false
@@ -107,7 +109,8 @@ function toLineStream(
   async function nextLine(): Promise<Uint8Array | null> {
     for (;;) {
       const { value: response } = batch.next()
-      if (response !== undefined) return resultLine(rpc, response)
+      if (response !== undefined)
+        return convertFairly(resultLineInSlices(rpc, response, lineInFlight), owner, signal)
       const next = await responses.next()
       if (next.done) return null
       batch = next.value.values()
@@ -126,6 +129,7 @@ function toLineStream(
             return
           }
         } catch (e) {
+          lineInFlight.release()
           if (!isCanceled) controller.enqueue(encoder.encode(streamError(toEtcdError(e, trace))))
         }
         void responses.return()
