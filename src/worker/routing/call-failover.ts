@@ -105,8 +105,8 @@ function toCandidate(result: Stop | 'lost' | 'next'): Candidate<Stop> | 'lost' |
   if (typeof result === 'string') return result
   const { response } = result
   const reason = reasonOf(response)
-  if (reason === 'tooManyRequests' || reason === 'overloaded')
-    return { kind: 'shed', value: result }
+  if (reason === 'tooManyRequests') return { kind: 'shed', value: result }
+  if (reason === 'overloaded') return { kind: 'overloaded', value: result }
   return { kind: response.stale ? 'stale' : 'final', value: result }
 }
 
@@ -168,7 +168,7 @@ class CallAttempts {
   onOutcome(outcome: SendOutcome, address: MemberAddress): Stop | 'lost' | 'next' {
     if (outcome.kind === 'responded') return this.#onResponse(outcome.response, address)
     if (outcome.kind === 'rejected') return { response: Errors.tooManyRequests().fields }
-    // Neither a retry nor another member may add to the load.
+    // Neither a retry nor another member may add to the load, except for one hedge.
     if (outcome.kind === 'overloaded')
       return { response: { ...Errors.overloaded().fields, unknown: isWrite(this.#call) } }
     if (outcome.kind === 'unsent') return 'next'

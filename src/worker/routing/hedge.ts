@@ -12,10 +12,11 @@ import { remember } from './remember.ts'
 
 /**
  * A member's result. A `final` one is returned at once, and the others only if no final one arrives
- * in time. After a `shed` one, no further member is called.
+ * in time. After a `shed` one, no further member is called. The platform reports a stalled member
+ * as `overloaded` too, so it takes two of those to show that the cluster lacks capacity.
  */
 export interface Candidate<T> {
-  readonly kind: 'final' | 'stale' | 'shed'
+  readonly kind: 'final' | 'stale' | 'shed' | 'overloaded'
   readonly value: T
 }
 
@@ -36,7 +37,7 @@ export type HedgedAttempt<T> = (details: MemberAttempt, isHedge: boolean) => Pro
 interface Pause {
   /** A late call is not hedged before this time, in milliseconds since the epoch. */
   readonly until: number
-  /** Whether no member was fresh. If so, a stale response is not hedged either. */
+  /** Whether no member was fresh. If so, a stale or overloaded one is not hedged either. */
   readonly isOutage: boolean
 }
 
@@ -59,6 +60,7 @@ class HedgedCall<T> {
   readonly #running = new Set<Promise<void>>()
   #best: (Candidate<T> & { readonly isHedge: boolean }) | undefined
   #isShed = false
+  #overloaded = 0
   #sent = 0
   #lastSentAt = 0
 
@@ -117,8 +119,11 @@ class HedgedCall<T> {
       this.#running.delete(running)
       attempt.outcome = outcome
       if (typeof outcome === 'string' || this.#best?.kind === 'final') return
-      this.#isShed ||= outcome.kind === 'shed'
-      if (outcome.kind === 'final' || !this.#best) this.#best = { ...outcome, isHedge }
+      if (outcome.kind === 'overloaded') this.#overloaded++
+      this.#isShed ||= outcome.kind === 'shed' || this.#overloaded > 1
+      // Any response from a member is better than the platform's error. A shed one names a delay.
+      if (outcome.kind === 'final' || !this.#best || this.#best.kind === 'overloaded')
+        this.#best = { ...outcome, isHedge }
     })
     this.#running.add(running)
     return attempt
@@ -152,7 +157,7 @@ class HedgedCall<T> {
     if (best === undefined || (best.kind === 'final' && best.isHedge)) return
     if (this.#sent === 1 && !this.#isShed) return
     const until = (this.#isShed ? Date.now() : this.#lastSentAt) + HEDGE_PAUSE_MS
-    if (until > (this.#pause?.until ?? 0))
-      remember(pauses, this.#pauseKey, { until, isOutage: best.kind === 'stale' })
+    const isOutage = best.kind === 'stale' || best.kind === 'overloaded'
+    if (until > (this.#pause?.until ?? 0)) remember(pauses, this.#pauseKey, { until, isOutage })
   }
 }

@@ -98,7 +98,7 @@ async function findWithoutQuorum(
       Date.now() + timeoutMs,
       caller,
     )
-    if (outcome.kind === 'overloaded') return { kind: 'shed', value: Errors.overloaded() }
+    if (outcome.kind === 'overloaded') return { kind: 'overloaded', value: Errors.overloaded() }
     if (outcome.kind !== 'responded') return 'next'
     const { code, message, reason, body: found } = outcome.response
     if (reason === 'clusterReplacing') return { kind: 'final', value: Errors.clusterReplacing() }

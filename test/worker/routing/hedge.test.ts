@@ -97,7 +97,17 @@ test.each<[string, BatchHandler[], [string, number], string[]]>([
     ['m1', 'm2+', 'm3+'],
   ],
   ['the nearest sheds it', [shed, fresh, fresh], ['tooManyRequests', 0], ['m1']],
-  ['the nearest is overloaded', [overloaded, fresh, fresh], ['overloaded', 0], ['m1']],
+  ['the nearest is overloaded', [overloaded, fresh, fresh], ['m2', 0], ['m1', 'm2+']],
+  ['a hedge is overloaded', [silent, overloaded, fresh], ['m3', STEP], ['m1', 'm2+', 'm3+']],
+  ['all are overloaded', Array(3).fill(overloaded), ['overloaded', 0], ['m1', 'm2+']],
+  // The reader needs the delay that the second member names.
+  ['the load spills over', [overloaded, shed, fresh], ['tooManyRequests', 0], ['m1', 'm2+']],
+  [
+    'the nearest is overloaded, and there is no quorum',
+    [overloaded, stale, stale],
+    ['stale m2', 0],
+    ['m1', 'm2+', 'm3+'],
+  ],
   ['a hedge is shed', [slow(900), shed, fresh], ['m1', 900], ['m1', 'm2+']],
   [
     'no member has capacity',
@@ -148,6 +158,22 @@ describe('the budget', () => {
       await pause(HEDGE_PAUSE_MS / 10)
     }
     expect(asked().filter((member) => member.endsWith('+'))).toHaveLength(2 * 10)
+  })
+
+  test('allows one hedge per pause while all members are overloaded', async () => {
+    script(Array(3).fill(overloaded))
+    for (let i = 0; i < 100; i++) {
+      await refresh()
+      await pause(HEDGE_PAUSE_MS / 10)
+    }
+    expect(asked().filter((member) => member.endsWith('+'))).toHaveLength(10)
+  })
+
+  test('covers every refresh of one overloaded member', async () => {
+    script([overloaded, fresh, fresh])
+    const servedBy = []
+    for (let i = 0; i < 100; i++) servedBy.push((await refresh())[0])
+    expect(servedBy).toEqual(Array(100).fill('m2'))
   })
 
   test.each([0, 1, 2])(
@@ -205,6 +231,12 @@ describe.each([false, true])('if authentication is required: %s', (authRequired)
     script([silent, found(10), found(10)], DEFAULT_CLUSTER)
     script([fresh, fresh, fresh])
     expect(await refresh({}, { authRequired })).toEqual(['m1', STEP + 10])
+  })
+
+  test('an overloaded member does not fail the lookup of a named cluster', async () => {
+    script([overloaded, found(10), found(10)], DEFAULT_CLUSTER)
+    script([fresh, fresh, fresh])
+    expect(await refresh({}, { authRequired })).toEqual(['m1', 10])
   })
 
   test('after a slow lookup, all members start at once', async () => {

@@ -108,6 +108,13 @@ describe('with scripted members', () => {
       'a restore step',
       () => initialMemberClient(clusterRecord(cluster), fake.caller).call(read(Method.RESTORE)),
     ],
+  ])('%s makes one request', async (_, call) => {
+    script(overloaded)
+    expect(await settled<object>(call())).toMatchObject(OVERLOADED)
+    expect(fake.sent).toHaveLength(1)
+  })
+
+  test.each([
     ['a cluster lookup', () => client('not-cached').call(read(Method.RANGE))],
     [
       'a lookup without a quorum',
@@ -117,11 +124,12 @@ describe('with scripted members', () => {
           null,
         ),
     ],
-  ])('%s makes one request', async (_, call) => {
-    script(overloaded)
+  ])('%s, which a refresh may be waiting for, stops after two members', async (_, call) => {
     script(overloaded, MEMBERS, 'default')
+    // Hedges are paused by account, so each test needs its own.
+    Object.assign(fake.caller, { owner: { pool: 'users', principal: cluster } })
     expect(await settled<object>(call())).toMatchObject(OVERLOADED)
-    expect(fake.sent).toHaveLength(1)
+    expect(fake.sent).toHaveLength(2)
   })
 
   test('the next page of a response is requested once', async () => {
