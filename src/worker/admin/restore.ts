@@ -109,6 +109,17 @@ class Restore<E> {
     return created ? { revision: toNumber(revision), compacted: toNumber(compacted), sum } : null
   }
 
+  /**
+   * Returns the lowest format that the new cluster may have. Throws an EtcdError if that would
+   * finalize an upgrade. A forced restore may, because a cluster without a quorum cannot.
+   */
+  #minFormat(hasApiKeys: boolean, force: boolean): number {
+    const minFormat = hasApiKeys ? API_KEY_FORMAT : 0
+    const { deploymentFormat = minFormat } = this.#record
+    if (deploymentFormat < minFormat && !force) throw Errors.upgradeNotFinalized()
+    return minFormat
+  }
+
   /** Creates the cluster. If it exists, initializes the members that are still uninitialized. */
   async createCluster(restored?: quorate.member.IRestored, minFormat = 0): Promise<void> {
     const { deploymentFormat = minFormat } = this.#record
@@ -129,11 +140,12 @@ class Restore<E> {
   async import(
     { read, size, sum }: SnapshotFile,
     options: RestoreOptions,
-    report: ProgressReporter,
+    { report, force }: RestoreRequest,
   ): Promise<InitialState> {
     let restored = 0
     const reader = await Reader.open(read, size)
     const state = await readRestoredState(reader, options)
+    const minFormat = this.#minFormat(state.apiKeys.length > 0, force)
     await this.#repeatStep({ header: state.header })
     for await (const { data, last } of restoreChunks(reader, state, options)) {
       if (!last) {
@@ -145,8 +157,6 @@ class Restore<E> {
         continue
       }
       await this.#repeatStep({ drop: true })
-      // Apps need their keys back, even if the replaced cluster no longer knows its format.
-      const minFormat = state.apiKeys.length > 0 ? API_KEY_FORMAT : 0
       await this.createCluster({ id: this.#id, chunk: data, flags: state.flags, sum }, minFormat)
       return { revision: state.revision, compacted: state.compacted, sum }
     }
@@ -187,7 +197,7 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
       : await findBackup(backupBucket(context.env), checkBackupKey(from))
   const work = async (report: ProgressReporter): Promise<Response> => {
     const create = async (pending: ClusterRecord, cacheLifetimeMs: number | null = null) => {
-      const request = { source, bump, skipHashCheck, report, cacheLifetimeMs }
+      const request = { source, bump, skipHashCheck, force, report, cacheLifetimeMs }
       const account = { memory: context.memory, owner: { pool: cluster, principal: 'restore' } }
       const release = await holdMemory(account, RESTORE_MEMORY_BYTES)
       return importSnapshot(new Restore(context, pending), cluster, request).finally(release)
@@ -270,6 +280,7 @@ interface RestoreRequest {
   readonly source: Source
   readonly bump: number
   readonly skipHashCheck: boolean
+  readonly force: boolean
   /** Receives the number of bytes that the initial member has imported. */
   readonly report: ProgressReporter
 }
@@ -283,7 +294,7 @@ async function importSnapshot<E>(
   name: string,
   request: RestoreRequest,
 ): Promise<InitialState> {
-  const { source, bump, skipHashCheck, report, cacheLifetimeMs } = request
+  const { source, bump, skipHashCheck, cacheLifetimeMs } = request
   const options = {
     bump,
     cacheLifetimeMs,
@@ -309,7 +320,7 @@ async function importSnapshot<E>(
       ? await storeUpload(source.upload, attempt, skipHashCheck)
       : await verifyBackup(source.bucket, source.key, skipHashCheck)
   try {
-    return await attempt.import(file, options, report)
+    return await attempt.import(file, options, request)
   } catch (e) {
     if (e instanceof FormatError || e instanceof SnapshotError)
       throw new EtcdError(Code.InvalidArgument, `quorate: ${e.message}`)
