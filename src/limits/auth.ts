@@ -213,6 +213,9 @@ export const NETWORK_TOKEN_BURST = 120
 /** The sustained rate of unverified tokens per network. */
 export const NETWORK_TOKENS_PER_SECOND = 4
 
+/** How long an isolate rejects an invalid API key before it has a member check the key again. */
+export const INVALID_API_KEY_MS = 2000
+
 /** The number of valid tokens that an isolate caches. If exceeded: the oldest is evicted. */
 export const MAX_SEEN_TOKENS = 10_000
 

@@ -150,7 +150,7 @@ export function resolveCredentials(globals: Globals): Promise<Credentials> {
 async function readCredentials(globals: Globals): Promise<Credentials> {
   const { user, password, apiKey, authJwtToken } = globals
   if (authJwtToken !== undefined) return { token: authJwtToken }
-  if (user === undefined) return apiKey === undefined ? {} : { apiKey }
+  if (user === undefined) return apiKey === undefined ? {} : { apiKey: apiKey.trim() }
   const [, name = user, inlinePassword] =
     password === undefined ? (/^(.*?):(.*)$/s.exec(user) ?? []) : []
   if (password !== undefined || inlinePassword !== undefined)

@@ -55,6 +55,7 @@ test('a saved password is not sent to another endpoint', async () => {
 
 test.each([
   [{}, [], 'key'],
+  [{ QUORATE_API_KEY: 'key\n' }, [], 'key'],
   [{ QUORATE_USER: 'ann:pw' }, [], 't'],
   [{ QUORATE_USER: 'ann:pw' }, ['--api-key', 'flag'], 'flag'],
   [{ QUORATE_PROFILE: 'prod' }, [], 't'],

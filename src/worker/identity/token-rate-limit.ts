@@ -2,13 +2,15 @@
  * Rate limits token guessing if the deployment requires authentication. Each token that this
  * isolate has not validated yet counts as one attempt against the caller's network, just as a
  * password does. Valid tokens are cached, so an attacker cannot lock out authenticated clients on
- * the same network.
+ * the same network. Invalid API keys are cached briefly, because an app keeps sending a revoked key.
  */
 
+import { isApiKey } from '../../base/api-key.ts'
 import { NetworkRateLimiter } from '../../base/rate-limiter.ts'
 import { Code, Errors, type Reason } from '../../errors.ts'
 import { decode } from '../../etcd/codec.ts'
 import {
+  INVALID_API_KEY_MS,
   MAX_SEEN_TOKENS,
   NETWORK_TOKEN_BURST,
   NETWORK_TOKENS_PER_SECOND,
@@ -22,6 +24,8 @@ import { whenNotBusy } from './auth-queue.ts'
 const limiter = new NetworkRateLimiter(NETWORK_TOKEN_BURST, NETWORK_TOKENS_PER_SECOND)
 /** Tokens that members have accepted, by cluster, oldest first. */
 const validTokens = new Set<string>()
+/** When this isolate last had each invalid API key checked, by cluster. */
+const invalidKeys = new Map<string, number>()
 /** The rate limiter key for calls whose network is unknown, as in local development. */
 const UNKNOWN_NETWORK = 'nowhere'
 
@@ -81,6 +85,7 @@ export async function callWithKnownToken(
   if (response.code === Code.Unauthenticated) {
     validTokens.delete(tokenKey(cluster, token))
     takeNetworkAttempt(network ?? null)
+    rememberInvalid(cluster, token)
   }
   return response
 }
@@ -95,6 +100,7 @@ export async function callWithNewToken(
   { network = null }: CallerNetwork,
   send: () => Promise<CallResponse>,
 ): Promise<CallResponse> {
+  if (isKnownInvalid(cluster, token)) return Errors.invalidAuthToken().fields
   const key = network ?? UNKNOWN_NETWORK
   const take = () =>
     limiter.isBusy(key, Date.now()) ? 'busy' : limiter.take(key, Date.now(), true)
@@ -105,8 +111,26 @@ export async function callWithNewToken(
   if (wasAuthenticated(response)) {
     limiter.refund(key)
     remember(tokenKey(cluster, token))
+    invalidKeys.delete(tokenKey(cluster, token))
   } else limiter.fail(key)
+  if (response.code === Code.Unauthenticated) rememberInvalid(cluster, token)
   return response
+}
+
+/** Only a restore can make a rejected API key valid. A simple token may just be too new. */
+function rememberInvalid(cluster: string, token: string): void {
+  if (!isApiKey(token)) return
+  if (invalidKeys.size >= MAX_SEEN_TOKENS) invalidKeys.clear()
+  invalidKeys.set(tokenKey(cluster, token), Date.now())
+}
+
+/** Reports whether to reject a token without a check. While a key is in use, one call checks it. */
+function isKnownInvalid(cluster: string, token: string): boolean {
+  const ageMs = Date.now() - (invalidKeys.get(tokenKey(cluster, token)) ?? Number.NEGATIVE_INFINITY)
+  if (ageMs < 0 || ageMs >= 2 * INVALID_API_KEY_MS) return false
+  if (ageMs < INVALID_API_KEY_MS) return true
+  rememberInvalid(cluster, token)
+  return false
 }
 
 /**

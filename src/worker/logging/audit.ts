@@ -32,6 +32,8 @@ let suppressed = 0
 
 /** Truncates text to MAX_AUDIT_CHARS and replaces unprintable characters with `?`. */
 function sanitize(text: string): string {
+  // A caller may try its key as a username.
+  if (isApiKey(text)) return '(an API key)'
   return text.slice(0, MAX_AUDIT_CHARS).replace(/[\p{Cc}\ufffd]/gu, '?')
 }
 

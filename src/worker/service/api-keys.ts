@@ -41,6 +41,13 @@ export async function createApiKey(
   return { message: encode('ApiKeyCreateResponse', { header, apiKey }) }
 }
 
+/** Rejects an impossible name. It may be the key itself, which must not reach the Raft log. */
+export function checkApiKeyRevoke(message: Uint8Array): void {
+  checkProposalSize(message)
+  const { name } = decode('ApiKeyRevokeRequest', message)
+  if (name !== '' && !isApiKeyName(name)) throw Errors.invalidApiKeyName()
+}
+
 /** Returns the target cluster's API keys. Throws an EtcdError if the call fails. */
 export async function listApiKeys(scope: RequestScope): Promise<readonly Messages['ApiKey'][]> {
   const call = buildCall(Method.API_KEY_LIST, EMPTY, false, AS_ADMIN)

@@ -21,6 +21,7 @@ import {
 import type { PasswordEnv } from '../identity/password.ts'
 import { audit, authMethodOf, describeChange } from '../logging/audit.ts'
 import { onUserDeleted } from './accounts.ts'
+import { checkApiKeyRevoke } from './api-keys.ts'
 import { buildCall, callMember, requestAdmission, responseError } from './members.ts'
 import type { ResponseEncoding } from './paging.ts'
 import { respond } from './paging.ts'
@@ -36,6 +37,7 @@ const CHECKS: Readonly<Partial<Record<RpcName, (request: Uint8Array) => void>>> 
   Rollback: checkRollback,
   UserAdd: checkUserAdd,
   UserChangePassword: checkChangePassword,
+  ApiKeyRevoke: checkApiKeyRevoke,
 }
 
 /** RPCs whose password is replaced by its hash, so that it never reaches the log. */

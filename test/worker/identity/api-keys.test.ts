@@ -8,6 +8,8 @@ import {
   ADMISSION_RESPONSE_BYTES,
   FRESH_MS,
   HEDGE_AFTER_MS,
+  INVALID_API_KEY_MS,
+  NETWORK_TOKEN_BURST,
   RESERVATION_TOUCH_MS,
 } from '../../../src/limits.ts'
 import { API_KEY_FORMAT, OLDEST_FORMAT } from '../../../src/version.ts'
@@ -57,6 +59,15 @@ async function setUp(options: ClusterOptions = {}) {
   return { d, root, create, revoke, refresh }
 }
 
+async function setUpBeforeFinalizing() {
+  let maxFormat = OLDEST_FORMAT
+  const world = await setUp({ config: () => ({ maxFormat }) })
+  maxFormat = API_KEY_FORMAT
+  world.d.cluster.sleep()
+  world.d.cluster.evict()
+  return world
+}
+
 test('a key is listed without its secret, which no member ever receives', async () => {
   const { d, root, create, refresh } = await setUp()
   const key = await create('ci')
@@ -75,6 +86,19 @@ test.each(['', 'a b', 'x'.repeat(65)])('the name %j is rejected', async (name) =
   const { d, root } = await setUp()
   const response = await d.post('/v3/auth/apikey/create', { name, user: 'app' }, root)
   expect(response.headers.get('quorate-reason')).toBe('invalidApiKeyName')
+})
+
+test('a key that is pasted in place of a name is not logged or sent to a member', async () => {
+  const { d, root, create } = await setUp()
+  const key = await create('ci')
+  const logged = vi.spyOn(console, 'info').mockImplementation(() => {})
+  onTestFinished(() => logged.mockRestore())
+  const response = await d.post('/v3/auth/apikey/revoke', { name: key }, root)
+  expect(response.headers.get('quorate-reason')).toBe('invalidApiKeyName')
+  expect(d.calls.filter(({ method }) => method === Method.API_KEY_REVOKE)).toEqual([])
+  await d.post('/v3/auth/authenticate', { name: key, password: 'x' })
+  const names = logged.mock.calls.map(([line]) => JSON.parse(String(line)).name)
+  expect(names).toEqual(['(an API key)'])
 })
 
 test('a creation whose first response is lost returns a key that works', async () => {
@@ -222,6 +246,51 @@ test("a revocation ends that key's watches and sessions, and no others of its us
   expect(closed).toEqual(['revoked'])
 })
 
+describe('a revoked key that is still in use', () => {
+  const count = 2 * NETWORK_TOKEN_BURST
+
+  test('does not lock out its successor on the same network', async () => {
+    const { d, create, revoke, refresh } = await setUp()
+    const [old, next] = [await create('old'), await create('next')]
+    await revoke('old')
+    d.cluster.run(1000)
+    const results = new Set()
+    for (let i = 0; i < count; i++) results.add(await refresh(old))
+    expect([[...results], await refresh(next)]).toEqual([['invalidAuthToken'], 'fresh'])
+  })
+
+  test('is checked again by one call at a time', async () => {
+    const { d, create, revoke, refresh } = await setUp()
+    const key = await create('ci')
+    await revoke('ci')
+    d.cluster.run(1000)
+    await refresh(key)
+    await pause(INVALID_API_KEY_MS)
+    let received = 0
+    d.deliver = async (member, calls) => {
+      received += calls.length
+      return calls.map((call) => member.relay(call))
+    }
+    await Promise.all(Array.from({ length: 20 }, () => refresh(key)))
+    expect(received).toBe(1)
+  })
+
+  test('loses all of its sessions within a minute, however many it has', async () => {
+    const { d, create, revoke } = await setUp()
+    const headers = { ...withToken(await create('ci')), upgrade: 'websocket' }
+    let open = 0
+    for (; open < 2 * count; open++) {
+      const { webSocket } = await d.fetch('/v3/session', { headers })
+      webSocket?.addEventListener('close', () => open--)
+      onTestFinished(() => webSocket?.close())
+      await pause(20)
+    }
+    await revoke('ci')
+    await vi.advanceTimersByTimeAsync(2 * RESERVATION_TOUCH_MS)
+    expect(open).toBe(0)
+  })
+})
+
 test("resetting root revokes root's keys, and keeps the others", async () => {
   const { d, create, refresh } = await setUp()
   const keys = [await create('a', 'root'), await create('b', 'root'), await create('c')]
@@ -240,12 +309,13 @@ describe('a restore', () => {
     const body = await (await d.fetch('/snapshot', { headers: OWNER })).bytes()
     await revoke('earlier')
     const later = await create('later')
-    const restore = async (path: string) => {
-      const response = await d.fetch(path, { method: 'POST', headers: OWNER, body })
-      d.cluster.run(1000)
-      return (await response.json()) as Json
-    }
-    return { ...world, earlier, later, restore }
+    return { ...world, earlier, later, body, restore: (path: string) => restoreTo(d, path, body) }
+  }
+
+  async function restoreTo(d: Deployment, path: string, body: Uint8Array<ArrayBuffer>) {
+    const response = await d.fetch(path, { method: 'POST', headers: OWNER, body })
+    d.cluster.run(1000)
+    return (await response.json()) as Json
   }
 
   test('lists and brings back the keys of the backup, and no later ones', async () => {
@@ -255,6 +325,27 @@ describe('a restore', () => {
     expect(await refresh(earlier, base)).toBe('fresh')
     expect(await refresh(later, base)).toBe('invalidAuthToken')
   })
+
+  test('brings back a key that this edge has rejected', async () => {
+    const { earlier, restore, refresh } = await withBackup()
+    expect(await refresh(earlier)).toBe('invalidAuthToken')
+    await restore('/restore?replace=true')
+    await pause(INVALID_API_KEY_MS)
+    expect([await refresh(earlier), await refresh(earlier)]).toEqual(['fresh', 'fresh'])
+  })
+
+  test.each([`/clusters/${uniqueName()}/restore`, '/restore?replace=true'])(
+    'to %s does not finalize an upgrade',
+    async (path) => {
+      const { body } = await withBackup()
+      forgetLocation('default', null)
+      const { d } = await setUpBeforeFinalizing()
+      const restore = (path: string) => restoreTo(d, path, body)
+      expect((await restore(path)).message).toContain('run "quorate upgrade finalize" first')
+      await d.ok('/upgrade/finalize', {}, OWNER)
+      expect((await restore(path)).api_keys).toEqual([{ name: 'earlier', user: 'app' }])
+    },
+  )
 
   test('over a cluster whose data is unreadable has the format that the keys need', async () => {
     const { d, earlier, restore, refresh } = await withBackup()
@@ -268,11 +359,7 @@ describe('a restore', () => {
 })
 
 test('before an upgrade is finalized, no key can be created, and root can be reset', async () => {
-  let maxFormat = OLDEST_FORMAT
-  const { d, root, create, refresh } = await setUp({ config: () => ({ maxFormat }) })
-  maxFormat = API_KEY_FORMAT
-  d.cluster.sleep()
-  d.cluster.evict()
+  const { d, root, create, refresh } = await setUpBeforeFinalizing()
   const message = await d.errorMessage('/v3/auth/apikey/create', { name: 'ci', user: 'app' }, root)
   expect(message).toContain('run "quorate upgrade finalize" first')
   await d.ok('/reset-root', {}, OWNER)

@@ -307,9 +307,10 @@ const ROWS: Readonly<Record<string, () => Promise<void>>> = {
     await run(`put jobs/a 1 --api-key ${key} ${keyed}`)
     expect((await attempt(`get k --api-key ${key} ${keyed}`)).err).toContain('permission denied')
     const backup = await newBackup(` ${keyed}`)
+    expect((await attempt(`api-key revoke ${key} ${keyed}`)).err).toContain('not the key itself')
     await run(`api-key revoke nightly ${keyed}`)
     const { err } = await attempt(`get jobs/a --api-key ${key} ${keyed}`)
-    expect(err).toContain('invalid auth token')
+    expect(err).toContain('invalid auth token\nAn API key works only in its own cluster')
 
     const copy = '--cluster-name keyed-copy'
     expect(await run(`restore ${backup} ${copy} --regions weur`)).toContain(': nightly ("job")\n')
