@@ -64,7 +64,7 @@ export function addGlobals(program: Command): Command {
     new Option('--hex', 'print byte strings and IDs in hexadecimal'),
     new Option('--command-timeout <time>', 'timeout for each request')
       .argParser(parseDuration)
-      .default(5000, '5s'),
+      .default(5000, '5s, or 15s for config'),
     new Option('--cacert <file>', "CA bundle to verify the server's certificate"),
     new Option('--cert <file>', 'TLS client certificate'),
     new Option('--key <file>', 'TLS client key'),

@@ -6,6 +6,7 @@ import { PassThrough } from 'node:stream'
 import { buffer, json } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { PROPOSAL_TIMEOUT_MS } from '../../../src/limits.ts'
 import { settle } from '../../../test/harness/event-loop.ts'
 import manifest from '../package.json' with { type: 'json' }
 import { leafCommands, renderHelp } from '../scripts/docs.ts'
@@ -283,4 +284,15 @@ test('get --stream does not request a page until the previous one has been read'
 test('names the command in the error if it cannot be spawned', async () => {
   const call = runCommand(['true'], { env: { LONG: 'x'.repeat(3_000_000) } })
   await expect(call).rejects.toThrow(/^true: /)
+})
+
+test('a config command waits for the edge to fail over from a stalled member', {
+  tags: 'slow',
+}, async () => {
+  const url = await serve((_, response) => {
+    setTimeout(() => response.end('{"header":{"revision":"1"}}'), PROPOSAL_TIMEOUT_MS / 3)
+  })
+  const get = ['--endpoints', url, 'config', 'get']
+  expect((await quorate(get)).code).toBe(0)
+  expect((await quorate([...get, '--command-timeout', '1s'])).err).toContain('timed out')
 })

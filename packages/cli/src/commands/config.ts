@@ -18,10 +18,20 @@ type Define = (name: string, description: string, ...examples: string[]) => Comm
 
 const FILE = "JSON or YAML file, or - for stdin (default: the definition's values file)"
 
+/**
+ * The default timeout, in milliseconds. The client abandons an attempt after a third of it. With
+ * etcdctl's 5 seconds, that is before the edge fails over from a stalled member.
+ */
+const TIMEOUT_MS = 15_000
+
 export function register(program: Command): void {
   const config = program
     .command('config')
     .description('Read, change and review typed configuration.')
+    .hook('preAction', () => {
+      if (program.getOptionValueSource('commandTimeout') === 'default')
+        program.setOptionValue('commandTimeout', TIMEOUT_MS)
+    })
   const define: Define = (name, description, ...examples) =>
     example(config.command(name), ...examples.map((args) => `quorate config ${name} ${args}`))
       .description(prose(description))
