@@ -306,13 +306,13 @@ describe('a restore', () => {
     const world = await setUp()
     const { d, create, revoke } = world
     const earlier = await create('earlier')
-    const body = await (await d.fetch('/snapshot', { headers: OWNER })).bytes()
+    const body = await (await d.fetch('/snapshot', { headers: OWNER })).arrayBuffer()
     await revoke('earlier')
     const later = await create('later')
     return { ...world, earlier, later, body, restore: (path: string) => restoreTo(d, path, body) }
   }
 
-  async function restoreTo(d: Deployment, path: string, body: Uint8Array<ArrayBuffer>) {
+  async function restoreTo(d: Deployment, path: string, body: BodyInit) {
     const response = await d.fetch(path, { method: 'POST', headers: OWNER, body })
     d.cluster.run(1000)
     return (await response.json()) as Json
