@@ -2,7 +2,7 @@
  * Rate limits token guessing if the deployment requires authentication. Each token that this
  * isolate has not validated yet counts as one attempt against the caller's network, just as a
  * password does. Valid tokens are cached, so an attacker cannot lock out authenticated clients on
- * the same network. Invalid API keys are cached briefly, because an app keeps sending a revoked key.
+ * the same network. Invalid API keys are cached briefly, since an app keeps sending a revoked key.
  */
 
 import { isApiKey } from '../../base/api-key.ts'
