@@ -8,7 +8,7 @@ import { Icon } from '../parts/icon.tsx'
 import { Badge } from '../parts/layout.tsx'
 import { hrefOf } from '../router.ts'
 import { Diff } from './diff.tsx'
-import { isResultKey } from './rollouts.tsx'
+import { isResultKey } from './rollout-result.ts'
 import { shortKey } from './scope.ts'
 
 const TONES = { create: 'good', update: 'accent', delete: 'danger' } as const

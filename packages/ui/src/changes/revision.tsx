@@ -10,7 +10,8 @@ import { hrefOf } from '../router.ts'
 import type { Session } from '../session.ts'
 import { ChangeList, kindOf } from './change-list.tsx'
 import type { RollbackTarget } from './rollback-dialog.tsx'
-import { isResultKey, Result, type RolloutResult, resultOf } from './rollouts.tsx'
+import { isResultKey, type RolloutResult, resultOf } from './rollout-result.ts'
+import { Result } from './rollouts.tsx'
 import { commonScope, isEverything, mayRestore, type Scope, shortKey } from './scope.ts'
 
 const VERBS = { create: 'Created', update: 'Updated', delete: 'Deleted' }

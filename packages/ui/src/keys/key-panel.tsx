@@ -2,7 +2,7 @@
 import { type Entry, op } from '@quorate/client'
 import { History, KeyRound, Pencil, Trash2 } from 'lucide'
 import { useEffect, useMemo, useState } from 'preact/hooks'
-import { isResultKey } from '../changes/rollouts.tsx'
+import { isResultKey } from '../changes/rollout-result.ts'
 import { Timeline } from '../changes/timeline.tsx'
 import { trackChange } from '../changes/track-change.tsx'
 import { FormLink } from '../config/prefixes.tsx'

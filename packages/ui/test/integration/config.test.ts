@@ -95,7 +95,7 @@ test('validates as the user types, repairs stored values, and saves all edits at
   await page.goto(`${url}/ui#/key/shop/discount`)
   await button(page, 'Edit').click()
   await page.getByLabel('Value as text').fill('95')
-  await button(page, 'Apply now').click()
+  await button(page, 'Save').click()
   await page
     .getByText(/^Rejected: invalid value for "shop\/discount": expected an integer/)
     .waitFor()
