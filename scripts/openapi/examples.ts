@@ -21,15 +21,6 @@ export const EXAMPLES: Readonly<Record<string, Body>> = {
   '/v3/watch': { create_request: { key: b('flags/dark'), start_revision: '1' } },
   '/v3/kv/deleterange': { key: b('lock'), prev_kv: true },
   '/v3/schema': { prefix: b('flags/') },
-  '/v3/rollout/start': { prefix: b('flags/'), changes: [{ field: 'limit', value: b('200') }] },
-  '/v3/rollout/get': { prefix: b('flags/') },
-  '/v3/rollout/observe': (responses) => ({
-    ...rolloutOf(responses),
-    step: 1,
-    user: 7,
-    outcome: 'OK',
-  }),
-  '/v3/rollout/end': rolloutOf,
   '/v3/history': { key: b('flags/'), range_end: b('flags0'), limit: '10' },
   '/v3/rollback': { key: b('lock'), revision: '3', dry_run: true },
   '/v3/kv/compaction': { revision: '2' },
@@ -48,6 +39,15 @@ export const EXAMPLES: Readonly<Record<string, Body>> = {
   }),
   '/v3/election/resign': (responses) => ({ leader: leaderOf(responses) }),
   '/v3/lease/revoke': { ID: '1234' },
+  '/v3/rollout/start': { prefix: b('sale/'), changes: [{ field: 'limit', value: b('200') }] },
+  '/v3/rollout/get': { prefix: b('sale/') },
+  '/v3/rollout/observe': (responses) => ({
+    ...rolloutOf(responses),
+    step: 1,
+    user: 7,
+    outcome: 'OK',
+  }),
+  '/v3/rollout/end': rolloutOf,
   '/v3/settle': { revision: '2' },
   '/v3/settle/lifetime/get': {},
   '/v3/settle/lifetime/set': { lifetime_ms: 10000 },
@@ -82,5 +82,5 @@ function leaderOf(responses: Responses): object {
 
 function rolloutOf(responses: Responses): object {
   const { id } = responses.get('/v3/rollout/start') as unknown as { id: string }
-  return { prefix: b('flags/'), id }
+  return { prefix: b('sale/'), id }
 }

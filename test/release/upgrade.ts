@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { API_KEY_FORMAT } from '../../src/version.ts'
+import { API_KEY_FORMAT, ROLLOUT_FORMAT } from '../../src/version.ts'
 import { type Json, post } from '../chaos/api.ts'
 import { buildChecker } from '../chaos/programs.ts'
 import { b64 } from '../harness/encoding.ts'
@@ -89,6 +89,10 @@ await step('an API key cannot be created yet', async () => {
   if (deployment.builds.old.format < API_KEY_FORMAT)
     await eventually(() => assert.rejects(createApiKey(), /quorate upgrade finalize/))
 })
+await step('a rollout cannot start yet', async () => {
+  if (deployment.builds.old.format < ROLLOUT_FORMAT)
+    await eventually(() => assert.rejects(startRollout(), /quorate upgrade finalize/))
+})
 await step('rollback', async () => {
   await deployment.deploy(everywhere('old'))
   await checkPhase('finalized', 'old')
@@ -105,6 +109,7 @@ await step('a value from the old release can be restored', async () => {
   await checkHistoryAfterFinalize(historyUrl(), oldRevision)
 })
 await step('an API key can be created', () => eventually(createApiKey))
+await step('a rollout can start', () => eventually(startRollout))
 await step('old code rejects the finalized data', async () => {
   await deployment.deploy(everywhere('old'))
   await checkRejected()
@@ -144,6 +149,11 @@ function createApiKey(): Promise<unknown> {
     { name: randomUUID(), user: 'ci' },
     RESPONSE_MS,
   )
+}
+
+function startRollout(): Promise<unknown> {
+  const request = { prefix: btoa(`${randomUUID()}/`), changes: [{ field: 'sale' }] }
+  return post(historyUrl(), '/v3/rollout/start', request, RESPONSE_MS)
 }
 
 /** The history is checked in a named cluster, where the workload's checker does not see it. */

@@ -577,55 +577,6 @@ export const Rejection: Message<Rejection> = {
   reason: [3, 'string'],
 }
 
-export interface ReportOutcomeRequest {
-  readonly key: Uint8Array
-  readonly create_revision: bigint
-  readonly stage: number
-  readonly trial: boolean
-  readonly failed: boolean
-}
-export const ReportOutcomeRequest: Message<ReportOutcomeRequest> = {
-  key: [1, 'bytes'],
-  create_revision: [2, 'int64'],
-  stage: [3, 'uint32'],
-  trial: [4, 'bool'],
-  failed: [5, 'bool'],
-}
-
-export type ReportOutcomeResponse = Readonly<Record<never, never>>
-export const ReportOutcomeResponse: Message<ReportOutcomeResponse> = {}
-
-export interface GetOutcomesRequest {
-  readonly key: Uint8Array
-  readonly create_revision: bigint
-}
-export const GetOutcomesRequest: Message<GetOutcomesRequest> = {
-  key: [1, 'bytes'],
-  create_revision: [2, 'int64'],
-}
-
-export interface GetOutcomesResponse {
-  readonly header?: ResponseHeader
-  readonly stages: readonly StageOutcomes[]
-}
-export const GetOutcomesResponse: Message<GetOutcomesResponse> = {
-  header: [1, () => ResponseHeader],
-  stages: [2, () => StageOutcomes, 'list'],
-}
-
-export interface StageOutcomes {
-  readonly trial_successes: number
-  readonly trial_failures: number
-  readonly control_successes: number
-  readonly control_failures: number
-}
-export const StageOutcomes: Message<StageOutcomes> = {
-  trial_successes: [1, 'uint32'],
-  trial_failures: [2, 'uint32'],
-  control_successes: [3, 'uint32'],
-  control_failures: [4, 'uint32'],
-}
-
 export interface HistoryRequest {
   readonly key: Uint8Array
   readonly range_end: Uint8Array

@@ -81,18 +81,6 @@ export const ReportRollout: Rpc<etcd.ReportRolloutRequest, etcd.ReportRolloutRes
   request: etcd.ReportRolloutRequest,
   response: etcd.ReportRolloutResponse,
 }
-export const ReportOutcome: Rpc<etcd.ReportOutcomeRequest, etcd.ReportOutcomeResponse> = {
-  method: 88,
-  path: 'rollout/report',
-  request: etcd.ReportOutcomeRequest,
-  response: etcd.ReportOutcomeResponse,
-}
-export const GetOutcomes: Rpc<etcd.GetOutcomesRequest, etcd.GetOutcomesResponse> = {
-  method: 89,
-  path: 'rollout/outcomes',
-  request: etcd.GetOutcomesRequest,
-  response: etcd.GetOutcomesResponse,
-}
 export const Watch: Rpc<etcd.WatchRequest, etcd.WatchResponse> = {
   method: 10,
   path: 'watch',
