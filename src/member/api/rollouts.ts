@@ -93,7 +93,7 @@ export class RolloutCalls {
       const missing = promote && rollout && rolloutDriver.hasReports(rollout)
       const reason = [
         `${promote ? 'Promoted' : 'Aborted'} by ${user || 'hand'}`,
-        message === '' ? '.' : `: ${message.replace(/\.$/, '')}.`,
+        message ? `: ${message.replace(/\.$/, '')}.` : '.',
         missing ? ` Its state was: ${rolloutDriver.status(rollout).reason}` : '',
       ].join('')
       const step = { action: promote ? Action.PROMOTE : Action.ABORT, reason }

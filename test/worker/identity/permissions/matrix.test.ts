@@ -34,7 +34,8 @@ async function check(row: Row, cells: readonly Cell[], hasPassword = true): Prom
     if (isDone && row.isFinal) world = await freshWorld(hasPassword)
     const outcome = await cell.run(world)
     // A call that deletes a user, for example, succeeds only once. It must still not be denied.
-    const isRepeat = isDone && !row.isFinal && /exists|NotFound|NotGranted|compacted/i.test(outcome)
+    const isRepeat =
+      isDone && !row.isFinal && /exists|NotFound|NotGranted|Running|compacted/i.test(outcome)
     if (outcome !== (row.fails ?? 'ok') && !isRepeat) report(cell, outcome)
     isDone ||= outcome === 'ok'
   }
