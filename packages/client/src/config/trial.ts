@@ -14,7 +14,7 @@ import type { ConfigTarget } from './writer.ts'
 const MAX_PERCENT = 50
 const MAX_CHANGES = 16
 const MAX_BYTES = 32 * 1024
-/** How often an asynchronous validator that has not accepted the candidate runs, in milliseconds. */
+/** How often an asynchronous validator runs until it accepts the candidate, in milliseconds. */
 const RECHECK_MS = 2000
 
 /** The part that one request has in a rollout. */
