@@ -9,7 +9,8 @@ import { deletion } from './parts/deletion.ts'
 import { distance } from './parts/distance/index.ts'
 import { growth } from './parts/growth.ts'
 import { neighbors } from './parts/neighbors.ts'
-import { rollout } from './parts/rollout/index.ts'
+import { liveRollouts } from './parts/rollout/live.ts'
+import { simulatedRollouts } from './parts/rollout/simulated.ts'
 import { routes } from './parts/routes.ts'
 import { scale } from './parts/scale.ts'
 import { schemas } from './parts/schemas.ts'
@@ -33,7 +34,8 @@ function selectBenchmarks({ parts }: Options): Benchmark[] {
     ...(parts.has('distance') ? [distance] : []),
     ...(parts.has('config') || parts.has('config-model') ? [configModel] : []),
     ...(parts.has('config') ? [config] : []),
-    ...(parts.has('rollout') ? [rollout] : []),
+    ...(parts.has('rollout') || parts.has('rollout-model') ? [simulatedRollouts] : []),
+    ...(parts.has('rollout') || parts.has('rollout-live') ? [liveRollouts] : []),
     ...(parts.has('schemas') ? [schemas] : []),
     ...(parts.has('cost') ? [cost] : []),
     ...(parts.has('scale') ? [scale] : []),

@@ -15,6 +15,8 @@ const PARTS = [
   'config',
   'config-model',
   'rollout',
+  'rollout-model',
+  'rollout-live',
   'schemas',
   'cost',
   'scale',
@@ -55,7 +57,9 @@ Benchmarks (default: all except scale):
   config     cached reads, settled writes and read replicas, also in outages and in a large fleet
   config-model
              only the steps of config that run on virtual time: a quiet app, slow members, fleets
-  rollout    requests harmed by a bad change in a guarded rollout, and the load of its reports
+  rollout    how often a guarded rollout's verdict is right, and the requests that a change harms
+  rollout-model, rollout-live
+             only its simulated runs, or only its runs in workerd
   schemas    CPU time per put under a schema and under another prefix, compared with no schemas
   cost       billable requests, rows and GB-seconds of typical workloads, on virtual time
   scale      time, CPU time and memory of one member with very many keys, compared with etcd

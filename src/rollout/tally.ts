@@ -1,4 +1,5 @@
 /** The counts of one step of a rollout. */
+import { invariant } from '../base/invariant.ts'
 import { MAX_TALLY_BYTES } from '../limits.ts'
 import { mean } from './statistics.ts'
 import type { Figures, GroupFigures, Report } from './types.ts'
@@ -6,7 +7,6 @@ import { type Samples, UserTable } from './users.ts'
 
 /** Change it with the layout, so that a new release drops the counts of an old one. */
 const FORMAT = 2
-const MAX_FIELDS = 32
 const REJECTION_BYTES = 200
 /** The size of a table, unless there are too many fields. It has 1,000 or 600 rows. */
 const TABLE_BYTES = 24 * 1024
@@ -103,15 +103,14 @@ export class Tally {
     })
   }
 
-  /** Returns an empty tally if the bytes are damaged. It has `fieldCount` fields. */
-  static decode(bytes: Uint8Array, fieldCount = 0): Tally {
-    if (bytes.length < HEAD_BYTES) return new Tally(fieldCount)
-    const fields = new DataView(bytes.buffer, bytes.byteOffset).getFloat64(8 * HEAD.fields, true)
-    if (!Number.isInteger(fields) || fields < 0 || fields > MAX_FIELDS) return new Tally(fieldCount)
-    const tally = new Tally(fields)
-    if (bytes.length !== tally.#bytes.length) return new Tally(fieldCount)
+  /** Returns an empty tally if the bytes are damaged, or are for another number of fields. */
+  static decode(bytes: Uint8Array, fieldCount: number): Tally {
+    const tally = new Tally(fieldCount)
+    if (bytes.length !== tally.#bytes.length) return tally
     tally.#bytes.set(bytes)
-    return tally.#get(HEAD.checksum) === tally.#checksum() ? tally : new Tally(fieldCount)
+    const isIntact =
+      tally.#get(HEAD.checksum) === tally.#checksum() && tally.#get(HEAD.fields) === fieldCount
+    return isIntact ? tally : new Tally(fieldCount)
   }
 
   encode(): Uint8Array {
@@ -166,8 +165,8 @@ export class Tally {
   /** Returns the outcomes of the requests that read a field, by default any changed one. */
   outcomes(field = this.#outcomes.length - 1): Outcomes {
     const table = this.#outcomes[field]
-    // Only a tally that was decoded from damaged bytes can lack a field.
-    return table ? table.samples() : new Tally(0).outcomes()
+    invariant(table !== undefined, 'the tally has a table for each field')
+    return table.samples()
   }
 
   get figures(): Figures {

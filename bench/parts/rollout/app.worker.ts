@@ -1,39 +1,72 @@
 /** One isolate of the application. It calls the cluster by HTTP, from its region. */
 import { env } from 'cloudflare:workers'
 import { type Config, connect } from '../../../packages/client/src/index.ts'
-import { ReportOutcome } from '../../../packages/client/src/rpc.ts'
+import { ReportRollout } from '../../../packages/client/src/rpc.ts'
 import { REGION_HEADER } from '../../../packages/server/src/cluster/distances.ts'
-import { defineSettings, type Settings, serve } from './workload.ts'
+import {
+  type Batch,
+  type BatchResult,
+  CHANGES,
+  defineSettings,
+  type Settings,
+} from './scenarios.ts'
 
-const { CLUSTER, REGION } = env as { readonly CLUSTER: string; readonly REGION: string }
+const STATUS = { ok: 200, error: 500, clientError: 429, redirect: 302, killed: 200, lost: 200 }
+const { CLUSTER, REGION, PASSWORD } = env as Readonly<Record<string, string>>
+
 /** The reports since the last response. */
 let reports = 0
+/** How the current change kills requests, if it does. */
+let killing: 'killed' | 'lost' | undefined
 const q = connect({
   url: CLUSTER,
-  session: false,
-  fetch(url, init) {
-    if (url.endsWith(ReportOutcome.path)) reports++
+  username: 'app',
+  password: PASSWORD,
+  async fetch(url, init) {
+    if (url.endsWith(ReportRollout.path)) {
+      // workerd enforces no CPU limit, so this drops the reports that a kill would.
+      // Nearly every request has its own user, so half of the users have half of the requests.
+      const { trial, user, outcome = 'STARTED' } = JSON.parse(String(init.body))
+      const isDropped = killing === 'lost' || (killing === 'killed' && outcome !== 'STARTED')
+      if (trial && user % 2 === 1 && isDropped) return Response.json({})
+      reports++
+    }
     const headers = new Headers(init.headers)
-    headers.set(REGION_HEADER, REGION)
+    headers.set(REGION_HEADER, REGION ?? '')
     return fetch(url, { ...init, headers })
   },
 })
 const configs = new Map<string, Config<Settings>>()
 
+function configOf(prefix: string): Config<Settings> {
+  const config = configs.get(prefix) ?? q.config(defineSettings(prefix))
+  configs.set(prefix, config)
+  return config
+}
+
+async function serve({ prefix, change, users }: Batch): Promise<BatchResult['served'][number]> {
+  const user = Math.floor(Math.random() * users)
+  const at = Date.now()
+  const result = { at, isNew: false, isHarmed: false }
+  await configOf(prefix).run(user, async (settings, { isTrial }) => {
+    const served = CHANGES[change].serve(isTrial, user, { float: Math.random })
+    const read = CHANGES[change].fields.filter((_, bit) => served.fieldsRead & (1 << bit))
+    result.isNew = read.map((field) => settings[field]).includes('new')
+    result.isHarmed = served.isHarmed
+    if (served.outcome === 'killed' || served.outcome === 'lost') killing = served.outcome
+    await scheduler.wait(served.durationMs)
+    return new Response(null, { status: STATUS[served.outcome] })
+  })
+  return result
+}
+
 export default {
   async fetch(request) {
-    const { prefix, count } = await request.json<{ prefix: string; count: number }>()
-    const config = configs.get(prefix) ?? q.config(defineSettings(prefix))
-    configs.set(prefix, config)
-    const { pathname } = new URL(request.url)
-    if (pathname === '/serve') {
-      const served = await Promise.all(Array.from({ length: count }, () => serve(config)))
-      const response = Response.json({ served, reports })
-      reports = 0
-      return response
-    }
-    for (let i = 0; i < count; i++)
-      await (pathname === '/run' ? config.run(i, (settings) => settings) : config.get())
-    return Response.json({})
+    const batch = await request.json<Batch>()
+    if (!configs.has(batch.prefix)) killing = undefined
+    const served = await Promise.all(Array.from({ length: batch.count }, () => serve(batch)))
+    const response = Response.json({ served, reports } satisfies BatchResult)
+    reports = 0
+    return response
   },
 } satisfies ExportedHandler

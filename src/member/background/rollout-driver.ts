@@ -168,7 +168,7 @@ export class RolloutDriver {
     const row = loadRolloutRow(this.#ports.sql, 'tally', id)
     if (row === null || new DataView(row.buffer, row.byteOffset).getUint32(0) !== number)
       return new Tally(keys.length)
-    const tally = Tally.decode(row.subarray(4))
+    const tally = Tally.decode(row.subarray(4), keys.length)
     if (step.memory.tryResize(MAX_TALLY_BYTES)) step.tally = tally
     return tally
   }

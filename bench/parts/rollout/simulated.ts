@@ -1,0 +1,140 @@
+/** Measures how often the verdict of a guarded rollout is right, and what a bad change costs. */
+import { setImmediate } from 'node:timers/promises'
+import type { Options } from '../../options.ts'
+import { atMost, type BenchmarkResult, count, number, type Verdict } from '../../report.ts'
+import { quantile } from '../../stats.ts'
+import { type Run, simulate, type Traffic } from './model.ts'
+import { CHANGES, type ChangeName } from './scenarios.ts'
+
+const RUNS = 1000
+const BUSY = { name: '500/s', perSecond: 500, users: 1_000_000, isolates: 100 }
+const QUIET = { name: '0.1/s, 50 users', perSecond: 0.1, users: 50, isolates: 2 }
+const UNEVEN = { ...QUIET, name: '0.1/s, 50 uneven users', skew: 2 }
+const FEW = { name: '500/s, 10 users', perSecond: 500, users: 10, isolates: 10 }
+const HUGE = { name: '25,000/s', perSecond: 25_000, users: 10_000_000, isolates: 1000 }
+/** The share of all requests that come from the user who always fails. */
+const CRAWLER = 0.005
+
+interface Row {
+  readonly change: ChangeName
+  readonly traffic: Traffic & { readonly name: string }
+  /** The highest acceptable percentage of wrong outcomes. */
+  readonly target?: number
+  readonly runs?: number
+  /** In milliseconds, for a row in which every run would otherwise simulate a whole busy day. */
+  readonly deadline?: number
+}
+
+const MUST_NOT_PASS = [
+  'fails every request',
+  '429 on every request',
+  'redirects every request',
+  '8 s pages',
+  'kills half, after the start report',
+  'kills half, with the start report',
+  'breaks a route with 1% of requests',
+] as const
+
+const ROWS: readonly Row[] = [
+  ...[BUSY, QUIET].flatMap((traffic): Row[] => [
+    ...MUST_NOT_PASS.map((change) => ({ change, traffic, target: 1 })),
+    {
+      change: 'a field that nothing reads',
+      traffic,
+      target: 1,
+      ...(traffic === BUSY && { deadline: 1_000_000 }),
+    },
+    { change: 'harmless, 0.5% errors', traffic, target: 2 },
+    {
+      change: 'harmless, one user always fails',
+      traffic: { ...traffic, crawler: CRAWLER },
+      target: 2,
+    },
+    {
+      change: 'fails 20%, and one visitor always fails',
+      traffic: { ...traffic, crawler: CRAWLER },
+    },
+    { change: 'fails 2%', traffic },
+    { change: 'repairs an outage', traffic, runs: 100 },
+  ]),
+  { change: 'kills half, with the start report', traffic: UNEVEN },
+  { change: 'harmless, 0.5% errors', traffic: UNEVEN },
+  { change: 'fails every request', traffic: FEW, runs: 100 },
+  { change: 'fails every request', traffic: HUGE, runs: 100 },
+  { change: 'harmless, 0.5% errors', traffic: HUGE, runs: 3 },
+]
+
+export async function simulatedRollouts(
+  _options: Options,
+  log: (text: string) => void,
+): Promise<BenchmarkResult> {
+  const results: ReturnType<typeof summarize>[] = []
+  for (const row of ROWS) {
+    const { change, traffic, deadline } = row
+    const runs: Run[] = []
+    for (let seed = 0; seed < (row.runs ?? RUNS); seed++) {
+      runs.push(simulate(CHANGES[change], traffic, seed, deadline ? { deadline } : {}))
+      // Let a signal stop the benchmark.
+      await setImmediate()
+    }
+    results.push(summarize(row, runs))
+    log(`rollout: ${JSON.stringify(results.at(-1))}`)
+  }
+  return {
+    name: 'rollout-model',
+    tables: [
+      {
+        title: 'Simulated rollouts with the default options',
+        head: ['', 'runs', 'promoted', 'minutes', 'harmed, p95', 'gone (s), p95', 'peak reports/s'],
+        rows: results.map((result) => [
+          result.name,
+          count(result.runs),
+          `${result.promoted.toFixed(1)}%`,
+          number(result.minutes),
+          count(result.harmed),
+          number(result.goneSeconds),
+          count(result.peakReports),
+        ]),
+      },
+    ],
+    verdicts: results.flatMap(({ name, harmed, goneSeconds, wrong, target }, i): Verdict[] => [
+      ...(i === 0
+        ? [
+            atMost(`rollout: ${name}: requests harmed, p95`, harmed, 30),
+            atMost(`rollout: ${name}: seconds until gone, p95`, goneSeconds, 20),
+          ]
+        : []),
+      ...(target ? [atMost(`rollout: ${name}: % of wrong outcomes`, wrong, target)] : []),
+    ]),
+    data: results,
+    failures: [],
+  }
+}
+
+function summarize({ change, traffic, target }: Row, runs: readonly Run[]) {
+  const at = (q: number, values: readonly number[]) =>
+    quantile(Float64Array.from(values.filter((value) => !Number.isNaN(value))).sort(), q)
+  const promoted = (100 * runs.filter(({ isPromoted }) => isPromoted).length) / runs.length
+  return {
+    name: `${traffic.name}: ${change}`,
+    runs: runs.length,
+    promoted,
+    wrong: CHANGES[change].isHarmless ? 100 - promoted : promoted,
+    target,
+    minutes: at(
+      0.5,
+      runs.map(({ seconds }) => seconds / 60),
+    ),
+    harmed: Math.ceil(
+      at(
+        0.95,
+        runs.map(({ harmed }) => harmed),
+      ),
+    ),
+    goneSeconds: at(
+      0.95,
+      runs.map(({ goneSeconds }) => goneSeconds),
+    ),
+    peakReports: Math.max(...runs.map(({ peakReports }) => peakReports)),
+  }
+}
