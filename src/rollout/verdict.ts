@@ -66,9 +66,9 @@ export function decide(plan: Plan, position: Position, tally: Tally, now: number
 
   const bakedAt = firstAt + plan.bakeMs
   const missing = isFinal ? missingEvidence(plan, tally, fields) : undefined
-  const obstacle = missing ?? missingControl(plan, tally, now)
   if (now < bakedAt || isOver)
     return wait(missing ?? 'No harm so far. Waiting for the bake time to pass.', bakedAt)
+  const obstacle = missing ?? missingControl(plan, tally, now)
   if (obstacle) return wait(obstacle)
   if (isFinal) return { kind: 'promote', reason: promotion(fields) }
   return { kind: 'step', setting: settingFor(stage + 1, plan, position, tally, now) }

@@ -10,6 +10,8 @@ import type { Batch, BatchResult } from './scenarios.ts'
 
 const ENTRY = fileURLToPath(new URL('app.worker.ts', import.meta.url))
 const ISOLATES = 10
+/** Without this limit, a machine that has fallen behind would never catch up. */
+const MAX_PENDING = 150
 
 export type Isolates = Awaited<ReturnType<typeof startIsolates>>
 
@@ -29,22 +31,31 @@ export async function startIsolates(cluster: string, password: string) {
   const stop = onExit(() => miniflare.dispose())
   const urls = await Promise.all(names.map((name) => miniflare.unsafeGetDirectURL(name)))
 
+  const call = (isolate: number, batch: Batch) =>
+    send<BatchResult>({ port: Number(urls[isolate % ISOLATES]?.port), headers: {} }, '/', batch)
+
   /** Sends batches until the returned function is called, which returns their results. */
-  function startTraffic(batch: Batch, perSecond: number): () => Promise<BatchResult[]> {
+  async function startTraffic(batch: Batch, perSecond: number) {
+    // Each isolate logs in and reads the configuration first.
+    for (let i = 0; i < ISOLATES; i++) await call(i, { ...batch, count: 1 })
     const results: BatchResult[] = []
     let isRunning = true
     const sendAll = async () => {
-      const [start, sent] = [performance.now(), [] as Promise<unknown>[]]
-      while (isRunning) {
-        const endpoint = { port: Number(urls[sent.length % ISOLATES]?.port), headers: {} }
-        const sending = send<BatchResult>(endpoint, '/', batch)
-        // A request that fails lowers the measured rate.
-        sent.push(sending.then((result) => results.push(result)).catch(() => {}))
+      const [start, pending] = [performance.now(), new Set<Promise<unknown>>()]
+      for (let i = 1; isRunning; i++) {
+        // A batch that is skipped or fails lowers the measured rate.
+        if (pending.size < MAX_PENDING) {
+          const sending: Promise<unknown> = call(i, batch)
+            .then((result) => results.push(result))
+            .catch(() => {})
+            .finally(() => pending.delete(sending))
+          pending.add(sending)
+        }
         // A fixed schedule keeps the rate on a busy machine.
-        const ms = start + (1000 * batch.count * sent.length) / perSecond - performance.now()
+        const ms = start + (1000 * batch.count * i) / perSecond - performance.now()
         if (ms > 0) await sleep(ms)
       }
-      await Promise.all(sent)
+      await Promise.all(pending)
       return results
     }
     const done = sendAll()

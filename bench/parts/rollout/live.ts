@@ -134,7 +134,7 @@ async function measure({ dir, q, isolates }: Subject, item: Case, prefix: string
   const { fields, isHarmless } = CHANGES[change]
   const config = q.config(defineSettings(prefix))
   await config.set({ common: 'old', rare: 'old' })
-  const stop = isolates.startTraffic({ prefix, change, users, count: BATCH }, perSecond)
+  const stop = await isolates.startTraffic({ prefix, change, users, count: BATCH }, perSecond)
   await sleep(MARGIN_MS)
   const startedAt = Date.now()
   await config.rollout(Object.fromEntries(fields.map((field) => [field, 'new'])), options)

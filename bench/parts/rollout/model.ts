@@ -22,7 +22,7 @@ const USER_BURST = 5
 /** The member decides at most this often. */
 const LOOK_MS = 250
 /** To save CPU time, the model also waits until a step has grown older by this share. */
-const LOOK_GROWTH = 0.02
+const LOOK_GROWTH = 0.05
 
 export interface Traffic {
   readonly perSecond: number

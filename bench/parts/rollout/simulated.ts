@@ -20,6 +20,7 @@ interface Row {
   readonly traffic: Traffic & { readonly name: string }
   /** The highest acceptable percentage of wrong outcomes. */
   readonly target?: number
+  /** For a slow row. `--long` runs ten times as many. */
   readonly runs?: number
   /** In milliseconds, for a row in which every run would otherwise simulate a whole busy day. */
   readonly deadline?: number
@@ -31,18 +32,24 @@ const MUST_NOT_PASS = [
   'redirects every request',
   '8 s pages',
   'kills half, after the start report',
-  'kills half, with the start report',
   'breaks a route with 1% of requests',
 ] as const
 
 const ROWS: readonly Row[] = [
   ...[BUSY, QUIET].flatMap((traffic): Row[] => [
     ...MUST_NOT_PASS.map((change) => ({ change, traffic, target: 1 })),
+    // At 500 per second, these are held for a long time, which makes them slow to simulate.
+    {
+      change: 'kills half, with the start report',
+      traffic,
+      target: 1,
+      ...(traffic === BUSY && { runs: 100 }),
+    },
     {
       change: 'a field that nothing reads',
       traffic,
       target: 1,
-      ...(traffic === BUSY && { deadline: 1_000_000 }),
+      ...(traffic === BUSY && { runs: 100, deadline: 1_000_000 }),
     },
     { change: 'harmless, 0.5% errors', traffic, target: 2 },
     {
@@ -55,24 +62,28 @@ const ROWS: readonly Row[] = [
       traffic: { ...traffic, crawler: CRAWLER },
     },
     { change: 'fails 2%', traffic },
-    { change: 'repairs an outage', traffic, runs: 100 },
+    { change: 'repairs an outage', traffic, runs: 20 },
   ]),
   { change: 'kills half, with the start report', traffic: UNEVEN },
   { change: 'harmless, 0.5% errors', traffic: UNEVEN },
-  { change: 'fails every request', traffic: FEW, runs: 100 },
-  { change: 'fails every request', traffic: HUGE, runs: 100 },
-  { change: 'harmless, 0.5% errors', traffic: HUGE, runs: 3 },
+  { change: 'fails every request', traffic: FEW, runs: 50 },
+  { change: 'fails every request', traffic: HUGE, runs: 50 },
+  { change: 'harmless, 0.5% errors', traffic: HUGE, runs: 2 },
 ]
 
 export async function simulatedRollouts(
-  _options: Options,
+  { long }: Options,
   log: (text: string) => void,
 ): Promise<BenchmarkResult> {
   const results: ReturnType<typeof summarize>[] = []
   for (const row of ROWS) {
     const { change, traffic, deadline } = row
     const runs: Run[] = []
-    for (let seed = 0; seed < (row.runs ?? RUNS); seed++) {
+    for (
+      let seed = 0;
+      seed < (row.runs === undefined ? RUNS : row.runs * (long ? 10 : 1));
+      seed++
+    ) {
       runs.push(simulate(CHANGES[change], traffic, seed, deadline ? { deadline } : {}))
       // Let a signal stop the benchmark.
       await setImmediate()
