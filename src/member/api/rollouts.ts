@@ -47,6 +47,14 @@ const REJECTION_COST = 4
 
 type Rollout = Messages['Rollout']
 
+/** Throws if a number is not a safe integer. The encoder would never finish writing Infinity. */
+function parseResult(json: string): RolloutResult {
+  return JSON.parse(json, (_, value: unknown) => {
+    if (typeof value === 'number' && !Number.isSafeInteger(value)) throw new RangeError()
+    return value
+  })
+}
+
 export class RolloutCalls {
   readonly #engine: Engine
   readonly #context: HandlerContext
@@ -145,7 +153,7 @@ export class RolloutCalls {
     const stored = job.step(Infinity, Infinity)?.kvs[0]
     if (stored === undefined || stored.value.length > 2 * MAX_ROLLOUT_BYTES) return null
     try {
-      const { state, fields, ...rest } = JSON.parse(textOf(stored.value)) as RolloutResult
+      const { state, fields, ...rest } = parseResult(textOf(stored.value))
       if (STATES.indexOf(state) < 1 || fields.length > MAX_ROLLOUT_FIELDS) return null
       const changes = fields.map((field) => ({ field }))
       const rollout = {

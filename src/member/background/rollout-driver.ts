@@ -7,7 +7,7 @@ import { userOwner } from '../../base/accounts.ts'
 import { concat } from '../../base/bytes.ts'
 import type { Membership } from '../../cluster/membership.ts'
 import { encode } from '../../etcd/codec.ts'
-import { MAX_TALLY_BYTES, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
+import { FRESHNESS_CHECK_MS, MAX_TALLY_BYTES, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { Result, type Store } from '../../mvcc/index.ts'
 import type { Ports, Reservation } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
@@ -15,8 +15,10 @@ import type { ConfState } from '../../raft/index.ts'
 import { type Decision, decide, type Figures, type Report, Tally } from '../../rollout/index.ts'
 import type { MemberId } from '../../types.ts'
 import { putsOf, type Schemas } from '../access/schemas.ts'
+import type { Flags } from '../apply/flags.ts'
 import type { Rollouts } from '../apply/rollouts.ts'
 import { promotionOf, type Running } from '../apply/running-rollout.ts'
+import type { Freshness } from '../peer/freshness.ts'
 import { internalWrite, type PendingWrites } from '../proposal/pending-writes.ts'
 import { loadRolloutRow, saveRolloutRow } from '../storage/member-table.ts'
 import type { Deadlines } from '../turn/deadlines.ts'
@@ -28,7 +30,7 @@ const { Action } = RolloutStep
 const JUDGE_MS = 250
 /** How long new counts stay only in memory. It is below the idle time before hibernation. */
 const SAVE_MS = 5000
-/** How much longer a voter without reports waits for each voter that comes before it. */
+/** How much later a voter acts for each voter before it, unless reports keep arriving. */
 const STAGGER_MS = 30_000
 /** The first delay after a proposal has failed. It doubles each time. */
 const FIRST_RETRY_MS = 1000
@@ -39,6 +41,8 @@ const NEVER = Number.POSITIVE_INFINITY
 export interface RolloutDriverHost {
   readonly identity: { readonly id: MemberId; readonly clusterName: string }
   readonly store: Store
+  readonly flags: Pick<Flags, 'checkAlarms'>
+  readonly freshness: Pick<Freshness, 'ping'>
   readonly rollouts: Rollouts
   readonly schemas: Schemas
   readonly writes: PendingWrites
@@ -73,6 +77,8 @@ export class RolloutDriver {
   readonly #steps = new Map<Running, Step>()
   /** The state that the due times are based on. */
   #seen: readonly unknown[] = []
+  /** When this member last pinged the voters before it, and whether one has responded. */
+  #ping = { at: Number.NEGATIVE_INFINITY, isAnyUp: false }
 
   constructor(host: RolloutDriverHost, ports: Pick<Ports, 'sql' | 'clock' | 'random' | 'memory'>) {
     this.#host = host
@@ -186,25 +192,53 @@ export class RolloutDriver {
     const voters = membership.members.filter(({ id }) => conf.voters.includes(id))
     const own = voters.find(({ id }) => id === identity.id)
     step.judgedAt = now
-    step.dueAt = NEVER
+    // A restart loses the proposal, so the alarm must stay set.
+    step.dueAt = own === undefined ? NEVER : now + PROPOSAL_TIMEOUT_MS
     if (own === undefined || step.isProposing) return
     const tally = this.#tallyOf(step)
-    const lagMs = tally.isEmpty ? STAGGER_MS * voters.filter((m) => m.name < own.name).length : 0
-    const decision = this.#decide(step.rollout, tally, now - lagMs)
-    if (decision.kind !== 'wait') this.#propose(step, decision, now)
-    else step.dueAt = now + Math.min(Math.max(decision.until + lagMs - now, JUDGE_MS), MAX_DELAY_MS)
+    const earlier = voters.filter(({ name }) => name < own.name).map(({ id }) => id)
+    const lagMs = STAGGER_MS * earlier.length
+    const time = Math.max(now - lagMs, Math.min(now, tally.controlAt))
+    const decision = this.#decide(step.rollout, tally, time)
+    if (decision.kind === 'wait') {
+      step.dueAt = now + Math.min(Math.max(decision.until + lagMs - now, JUDGE_MS), MAX_DELAY_MS)
+      return
+    }
+    const turnAt = decision.kind === 'abort' ? now : this.#turnAt(earlier, now)
+    if (turnAt > now) step.dueAt = turnAt
+    else this.#propose(step, decision, now)
+  }
+
+  /**
+   * Returns the earliest time at which this member could move a rollout on. While an earlier voter
+   * is up, this one gets only stray reports, which may not show what that voter has found.
+   */
+  #turnAt(earlier: readonly MemberId[], now: number): number {
+    if (earlier.length === 0) return now
+    if (now < this.#ping.at || now >= this.#ping.at + STAGGER_MS) {
+      const ping = { at: now, isAnyUp: false }
+      this.#ping = ping
+      for (const id of earlier)
+        this.#host.freshness.ping(id, () => {
+          ping.isAnyUp = true
+        })
+    }
+    return this.#ping.at + (this.#ping.isAnyUp ? STAGGER_MS : FRESHNESS_CHECK_MS)
   }
 
   /** Returns the verdict, unless the change could no longer be made directly. */
   #decide(rollout: Running, tally: Tally, now: number): Decision {
-    const { rollouts, schemas } = this.#host
+    const { rollouts, schemas, flags } = this.#host
     if (!rollouts.mayPromote(rollout)) {
       const reason = `${rollout.user || 'Its starter'} has lost the permission for this change, or has a new password.`
       return { kind: 'abort', reason }
     }
     const decision = decide(rollout.plan, rollout.position, tally, now)
     if (decision.kind !== 'promote') return decision
-    const error = schemas.checkPuts(putsOf(promotionOf(rollout.start)), 'rollouts')
+    const promotion = promotionOf(rollout.start)
+    if (flags.checkAlarms(promotion) === Result.NoSpace)
+      return { kind: 'abort', reason: 'The cluster has no space for the change.' }
+    const error = schemas.checkPuts(putsOf(promotion), 'rollouts')
     if (error === null) return decision
     if (error.reason === 'tooManyRequests')
       return { kind: 'wait', until: now + SAVE_MS, reason: '' }

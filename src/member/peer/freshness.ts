@@ -81,6 +81,14 @@ export class Freshness {
       this.#start(now, NEVER_BEHIND)
   }
 
+  /** Calls `onUp`, outside a turn, if a voter responds within FRESHNESS_CHECK_MS. It stays asleep. */
+  ping(id: MemberId, onUp: () => void): void {
+    const request = { logEnd: { applied: NEVER_BEHIND } }
+    this.#host.peers.request(id, request, FRESHNESS_CHECK_MS, (response) => {
+      if (typeof response !== 'string' && response.logEnd) onUp()
+    })
+  }
+
   /**
    * Returns this member's last log index for a member that has applied up to `applied`, or null if
    * this member's log does not count. If the other member is behind, the cluster must be awake to

@@ -10,9 +10,11 @@ import {
   MAX_ROLLOUTS,
   MAX_ROLLOUTS_PER_USER,
 } from '../../../src/limits.ts'
+import { internalWrite, type PendingWrite } from '../../../src/member/proposal/pending-writes.ts'
+import { decodeWrite } from '../../../src/member/storage/log-entry.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { b64 } from '../../harness/encoding.ts'
-import { del } from '../../harness/requests.ts'
+import { del, put } from '../../harness/requests.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
 import { authDeployment, Deployment, type Json, LOCAL_ORIGIN, withToken } from '../deployment.ts'
 
@@ -26,10 +28,10 @@ const SALE = { prefix, changes: [change('sale')], stages: [50], bake_seconds: 20
 const text = (base64: unknown) => Buffer.from(String(base64 ?? ''), 'base64').toString()
 const revisionOf = (response: Json) => Number((response.header as Json).revision)
 
-/** The calls of one user. */
-function clientOf(d: Deployment, token?: string) {
+/** The calls of one user. `base` can name a member. */
+function clientOf(d: Deployment, token?: string, base = '') {
   const headers = token === undefined ? {} : withToken(token)
-  const ok = (path: string, body: object) => d.ok(`/v3/${path}`, body, headers)
+  const ok = (path: string, body: object) => d.ok(`${base}/v3/${path}`, body, headers)
   const refresh = (range = SHOP) =>
     ok('kv/range', { ...range, serializable: true, quorate_cache: {} })
   const trial = async (range = SHOP) =>
@@ -39,7 +41,7 @@ function clientOf(d: Deployment, token?: string) {
     trial,
     /** Returns the reason of the call's error, or 'ok'. */
     async reason(path: string, body: object): Promise<string> {
-      const response = await d.post(`/v3/${path}`, body, headers)
+      const response = await d.post(`${base}/v3/${path}`, body, headers)
       return response.ok ? 'ok' : String(response.headers.get('quorate-reason'))
     },
     start: async (more: object = {}) => (await ok('rollout/start', { ...SALE, ...more })).id,
@@ -167,6 +169,64 @@ describe('the cluster decides', () => {
     expect(d.cluster.m2.get('shop/.rollout/last')).toContain('"errorPpm":1000000')
   })
 
+  test('a voter that gets stray reports cannot overrule the first', { tags: 'slow' }, async () => {
+    const d = new Deployment()
+    const q = clientOf(d)
+    await q.start()
+    await q.serve('OK', isInTrial)
+    const { id, step } = (await q.trial()) as Json
+    const rejections = [{ field: 'sale', reason: 'not a number' }]
+    await q.ok('rollout/observe', { prefix, id, step, trial: true, outcome: 'ERROR', rejections })
+    let seconds = 0
+    await clientOf(d, undefined, '/members/m2').serve('OK', () => seconds++ === 60)
+    expect((await q.rollout()).reason).toBe('The app rejected the change: sale: not a number')
+    d.cluster.m1.kill()
+    await q.serve('OK')
+    expect(await q.values()).toEqual({ sale: 'true' })
+  })
+
+  test('a voter that gets stray reports leaves a timeout to the first', async () => {
+    const d = new Deployment()
+    const q = clientOf(d)
+    const id = await q.start()
+    d.cluster.run(60_000)
+    const { step } = (await q.trial()) as Json
+    await clientOf(d, undefined, '/members/m2').ok('rollout/observe', {
+      prefix,
+      id,
+      step,
+      outcome: 'ANONYMOUS',
+    })
+    // The step began after 20 s, and times out 30 minutes after its bake time.
+    d.cluster.run(1_770_000)
+    d.cluster.m1.kill(20_000)
+    d.cluster.run(100_000)
+    expect((await q.rollout()).reason).toMatch(/^The stage has timed out. No requests are/)
+  })
+
+  test('a member that is reset while it proposes the end does so again', async () => {
+    const { d, q } = single()
+    await q.start({ deadline_seconds: 600 })
+    const { m1 } = d.cluster
+    d.cluster.run(590_000)
+    m1.restart()
+    d.cluster.until(() => m1.liveEngine.writes.size > 0)
+    m1.crash()
+    d.cluster.run(60_000)
+    expect(m1.revision).toBe(2)
+  })
+
+  test('a promotion that does not fit is aborted, and says so', async () => {
+    const { q } = single()
+    await q.start()
+    await q.ok('maintenance/alarm', { action: 'ACTIVATE', memberID: '1', alarm: 'NOSPACE' })
+    await q.serve('OK')
+    expect(await q.rollout()).toMatchObject({
+      state: 'ABORTED',
+      reason: 'The cluster has no space for the change.',
+    })
+  })
+
   test('a member that catches up from a snapshot gets the rollouts', { tags: 'slow' }, async () => {
     const d = new Deployment()
     const q = clientOf(d)
@@ -283,6 +343,25 @@ describe('starting and ending', () => {
       reasons.push(await q.reason('kv/txn', { failure: [{ request_put: { key: b64(name) } }] }))
     expect(reasons).toEqual(['reservedKey', 'reservedKey', 'ok', 'ok'])
   })
+
+  test.each(['"id":1e999', '"trial":{"users":1e999}', '"stages":"x"', '"fields":null'])(
+    'a result with %s, which an older release has stored, is ignored',
+    async (property) => {
+      const { d, q } = single()
+      const engine = d.cluster.m1.liveEngine
+      const value = `{"state":"aborted","fields":[],${property}}`
+      const { method, body } = put('shop/.rollout/last', value) as Pick<
+        PendingWrite,
+        'method' | 'body'
+      >
+      const write = { method, body, request: decodeWrite(method, body), deadline: Infinity }
+      const random = { bytes: (n: number) => new Uint8Array(n).fill(7), int: () => 0 }
+      engine.turn(() => engine.writes.addInternal(internalWrite(random, write)))
+      d.cluster.run(1000)
+      expect(d.cluster.m1.get('shop/.rollout/last')).toBe(value)
+      expect(await q.rollout()).toEqual({})
+    },
+  )
 
   test('a prefix has one rollout, and an end names it', async () => {
     const { q } = single()
