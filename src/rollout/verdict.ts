@@ -5,6 +5,7 @@ import { afterMeasuring, afterSpike, settingFor } from './sampling.ts'
 import { mean, upperBound } from './statistics.ts'
 import type { Outcomes, Tally } from './tally.ts'
 import type { Decision, Plan, Position } from './types.ts'
+import type { Samples } from './users.ts'
 
 export const DEFAULTS = {
   stages: [1, 10, 50],
@@ -70,7 +71,7 @@ export function decide(plan: Plan, position: Position, tally: Tally, now: number
     return wait(missing ?? 'No harm so far. Waiting for the bake time to pass.', bakedAt)
   const obstacle = missing ?? missingControl(plan, tally, now)
   if (obstacle) return wait(obstacle)
-  if (isFinal) return { kind: 'promote', reason: promotion(fields) }
+  if (isFinal) return { kind: 'promote', reason: promotion(plan, tally, fields) }
   return { kind: 'step', setting: settingFor(stage + 1, plan, position, tally, now) }
 }
 
@@ -133,14 +134,21 @@ function uncounted(tally: Tally): string {
 }
 
 /** States what the evidence could not exclude, for the field that has the least. */
-function promotion(fields: readonly Field[]): string {
-  const bounds = fields.map(({ name, outcomes: { errors } }) => ({
-    name,
-    users: errors.trial.users,
-    missed: upperBound(errors.trial) - Math.min(mean(errors.trial), mean(errors.control)),
-  }))
+function promotion({ ignore }: Plan, { anonymous }: Tally, fields: readonly Field[]): string {
+  const bound = ({ trial, control }: Samples) =>
+    upperBound(trial) - Math.min(mean(trial), mean(control))
+  const bounds = fields.map(({ name, outcomes: { errors, clientErrors, redirects } }) => {
+    const repaired = Math.max(0, mean(errors.control) - mean(errors.trial))
+    const missed = Math.max(
+      bound(errors),
+      ignore.includes('4xx') ? 0 : bound(clientErrors) - repaired,
+      ignore.includes('redirects') ? 0 : bound(redirects) - repaired,
+    )
+    return { name, users: errors.trial.users, missed }
+  })
   const [weakest] = bounds.sort((a, b) => b.missed - a.missed)
   if (!weakest) return 'No sign of harm.'
   const { name, users, missed } = weakest
-  return `No sign of harm. ${count(users, 'user')} tried ${quote(name)}: harm to ${percent(missed)} could be missed.`
+  const untried = anonymous > 0 ? ' Requests without a user ID did not try it.' : ''
+  return `No sign of harm. ${count(users, 'user')} tried ${quote(name)}: harm to ${percent(missed)} could be missed.${untried}`
 }

@@ -311,3 +311,19 @@ describe('the last stage', () => {
     expect(final(HEALTHY, { fields: [name] })).toEqual(promote(25, '11%', `${'x'.repeat(59)}…`))
   })
 })
+
+describe('the reason of a promotion', () => {
+  test('covers users who got a 4xx status, unless that is exempt', () => {
+    const refused = trial(5, { ...TEN, from: 20, outcome: 'clientError' })
+    const groups = [trial(20, TEN), refused, control(25, TEN)]
+    expect(final(groups)).toEqual(promote(25, '43%'))
+    expect(final(groups, { ignore: ['4xx'] })).toEqual(promote(25, '11%'))
+  })
+
+  test('says that requests without a user ID are not evidence', () => {
+    expect(final([...HEALTHY, control(1, { outcome: 'anonymous', from: 1 })])).toEqual({
+      kind: 'promote',
+      reason: `${promote(25, '11%').reason} Requests without a user ID did not try it.`,
+    })
+  })
+})
