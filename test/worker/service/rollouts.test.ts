@@ -128,6 +128,18 @@ describe('the cluster decides', () => {
     expect(await q.rollout()).toMatchObject({ state: 'ABORTED', trial: { error_ppm: 1_000_000 } })
   })
 
+  test('the layout of a result is fixed, because members of two releases must agree', async () => {
+    const { d, q } = single()
+    await q.start()
+    await q.serve('ERROR')
+    const group = '{"users":0,"errorPpm":0,"clientErrorPpm":0,"redirectPpm":0,"latencyMs":0}'
+    const result = d.cluster.m1.get('shop/.rollout/last')
+    expect(result?.replace(/"reason":"[^"]*"/, '"reason":""').replace(/\d+/g, '0')).toBe(
+      '{"id":0,"state":"aborted","fields":["sale"],"summary":"sale=true","user":"","message":"",' +
+        `"reason":"","percent":0,"stages":[0],"startedAt":0,"deadline":0,"trial":${group},"control":${group}}`,
+    )
+  })
+
   test('a rollout without traffic ends by itself, although every member is evicted', async () => {
     const d = new Deployment()
     const q = clientOf(d)
