@@ -81,7 +81,7 @@ export class Freshness {
       this.#start(now, NEVER_BEHIND)
   }
 
-  /** Calls `onUp`, outside a turn, if a voter responds within FRESHNESS_CHECK_MS. It stays asleep. */
+  /** Calls `onUp`, outside a turn, if a voter responds in time. It does not wake Raft. */
   ping(id: MemberId, onUp: () => void): void {
     const request = { logEnd: { applied: NEVER_BEHIND } }
     this.#host.peers.request(id, request, FRESHNESS_CHECK_MS, (response) => {
