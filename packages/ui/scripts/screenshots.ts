@@ -152,7 +152,7 @@ async function captureRollout(page: Page, url: string): Promise<void> {
   await button('Promote…').click()
   await capture(page, 'promote')
   await button('Cancel').click()
-  await report(q, 'shop/', { trial: true, users: 20, outcome: 'ERROR' })
+  await report(q, 'shop/', { trial: true, users: 30, outcome: 'ERROR' })
   await page.getByText('Confirmed: ').waitFor()
   await capture(page, 'aborted')
   await page.goto(`${url}/ui#/changes/shop/`)

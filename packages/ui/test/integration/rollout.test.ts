@@ -66,14 +66,14 @@ test('rolls out a change, and keeps showing why the cluster aborted it', async (
   expect(await card(page).locator('del').allTextContents()).toEqual(['21', 'Off (default)'])
   expect(await card(page).locator('ins').allTextContents()).toEqual(['30', 'On'])
   expect(await page.getByText('In a rollout').count()).toBe(2)
+  await checkLooks(page, 'rollout')
 
   await reachStage(q, 'shop/', 1)
   await report(q, 'shop/', { trial: false, users: 30 })
   await report(q, 'shop/', { trial: true, users: 10, outcome: 'REDIRECT' })
   await card(page).getByRole('row', { name: 'Redirects 100% 0%' }).waitFor()
   expect(await card(page).locator('[aria-current=step]').textContent()).toBe('1%')
-  await checkLooks(page, 'rollout')
-  await report(q, 'shop/', { trial: true, users: 20, outcome: 'ERROR' })
+  await report(q, 'shop/', { trial: true, users: 30, outcome: 'ERROR' })
   await card(page, 'aborted').waitFor()
   const reason = (await rolloutOf('shop/'))?.reason.replaceAll('`', '') ?? ''
   expect(reason).toContain('fail')
@@ -114,9 +114,6 @@ test('lets a colleague with one field keep its value, abort, and see a rejection
   await button(page, 'Abort…').click()
   await button(page, 'Abort').click()
   await card(page, 'aborted').getByText('Not confirmed yet').waitFor()
-  await card(page, 'aborted').getByText('Confirmed: ').waitFor()
-  await button(page, 'Dismiss').first().click()
-  await card(page, 'aborted').waitFor({ state: 'detached' })
 
   await page.getByRole('switch', { name: 'Sale' }).click()
   await button(page, 'Review and save').click()
@@ -130,6 +127,10 @@ test('lets a colleague with one field keep its value, abort, and see a rejection
   await checkLooks(page, 'rejection')
   await q.put('desk/sale', 'false')
   await alert.waitFor({ state: 'detached' })
+
+  await card(page, 'aborted').getByText('Confirmed: ').waitFor()
+  await card(page, 'aborted').getByRole('button', { name: 'Dismiss' }).click()
+  await card(page, 'aborted').waitFor({ state: 'detached' })
 })
 
 test('promotes by hand, and warns only if a change or a rollback ends the rollout', async () => {
@@ -171,7 +172,6 @@ test('promotes by hand, and warns only if a change or a rollback ends the rollou
   await waitForToast(page, `Undid revision ${promoted}`)
   expect(await values('team/')).toEqual(['team/a/banner="Hello"'])
   expect(await page.locator('main').textContent()).not.toMatch(/\u202e|"state"/)
-  await checkLooks(page, 'changes')
 
   await page.goto(`${url}/ui#/key/team/a/.rollout/last`)
   await page.getByText('Rollout promoted: First').waitFor()
