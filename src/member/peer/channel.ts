@@ -176,8 +176,9 @@ export class Channel {
   deliver(): void {
     if (this.#outbox.length === 0 && !this.#isTouched) return
     // Wait for the request in flight. Sending now could reorder messages, and the leader drops
-    // proposals that arrive out of order.
-    if (this.#inFlight) return
+    // proposals that arrive out of order. But if the last request was lost, this one probably is
+    // too, and a peer that has since opened a stream would get no response until it times out.
+    if (this.#inFlight && !this.#isHanging) return
     const stream = this.#liveStream()
     if (stream !== null) {
       if (stream.buffered >= STREAM_BUFFER_BYTES) return
@@ -187,7 +188,7 @@ export class Channel {
       this.counts.onSent(body.length)
       return
     }
-    if (this.isUnknown) return
+    if (this.isUnknown || this.#inFlight) return
     if (!this.#isHanging) this.#open()
     this.#sendPipelined(this.#takeToSend())
   }

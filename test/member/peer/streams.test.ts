@@ -48,3 +48,20 @@ test('members that became unreachable during sleep delay a write by less than a 
     expect(cluster.timed(() => leader.put('b'))).toBeLessThan(100)
   }
 })
+
+test.each([1, 2, 3, 4, 5, 6, 7, 8, 9])(
+  'a request that was lost in a partition does not depose the next leader (seed %i)',
+  (seed) => {
+    const cluster = new Cluster({ seed, alwaysAwake: true })
+    const { m1, m2, m3 } = cluster
+    m1.put('a')
+    m3.kill()
+    m1.partition()
+    cluster.run(8000 + 50 * seed)
+    m1.heal()
+    cluster.until(() => cluster.leaderOrNull !== null)
+    const { term } = cluster.leader
+    cluster.run(5000)
+    expect([m1.term, m2.term]).toEqual([term, term])
+  },
+)
