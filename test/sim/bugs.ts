@@ -8,16 +8,23 @@
  * test/raft/reads.test.ts covers that defense.
  */
 import type { Mutation } from './mutate.ts'
+import type { SeedKind } from './suite.ts'
 
 export interface Bug {
   readonly name: string
   readonly mutations: readonly Mutation[]
   /** The simulator must find the bug within this many seeds. */
   readonly within: number
+  /** The only kind of seed that can find the bug. The search skips the others. */
+  readonly only?: SeedKind
 }
 
 function bug(name: string, within: number, file: string, find: string, replace: string): Bug {
   return { name, within, mutations: [{ file, find, replace }] }
+}
+
+function bugIn(only: SeedKind, ...rest: Parameters<typeof bug>): Bug {
+  return { ...bug(...rest), only }
 }
 
 /**
@@ -825,7 +832,8 @@ export const BUGS: readonly Bug[] = [
     'if (isLinearizable(body)) this',
     'if (!isLinearizable(body)) this',
   ),
-  bug(
+  bugIn(
+    'deployment',
     'retain one backup fewer than configured',
     300,
     'worker/admin/backups.ts',
@@ -839,7 +847,8 @@ export const BUGS: readonly Bug[] = [
     'for (const table of tables) sql.run(',
     'for (const table of tables.slice(1)) sql.run(',
   ),
-  bug(
+  bugIn(
+    'deployment',
     'mark unreachable members of a deleted cluster as wiped',
     300,
     'cluster/list.ts',
@@ -895,16 +904,18 @@ export const BUGS: readonly Bug[] = [
     "    saveFlags(this.#sql, this.toWire())\n    this.#logLine('warn', event, fields)",
     "    if (this.#alarms.length === 0) saveFlags(this.#sql, this.toWire())\n    this.#logLine('warn', event, fields)",
   ),
-  bug(
+  bugIn(
+    'repeating fault',
     'stay full after raising NOSPACE',
-    400,
+    1000,
     'member/proposal/quota.ts',
     'if (!code && !unknown) this.#ports.crashes.full = 0',
     '',
   ),
-  bug(
+  bugIn(
+    'repeating fault',
     'never reach safe mode',
-    400,
+    1000,
     'member/apply/safe-mode.ts',
     'apply.count + 1 : 1',
     'apply.count : 1',
@@ -916,72 +927,82 @@ export const BUGS: readonly Bug[] = [
     '    const end = (): void => {\n      this.#introducing.delete(id)\n    }',
     '    const end = (): void => {}',
   ),
-  bug(
+  bugIn(
+    'settle',
     "count a cached copy's age from the response",
-    100,
+    50,
     '../packages/client/src/cache/snapshot.ts',
     '      age,\n',
     '      age: stopwatch(),\n',
   ),
-  bug(
+  bugIn(
+    'settle',
     'settle without a learner',
-    200,
+    50,
     'member/api/settle.ts',
     'members: membership.members.map(toAddress),',
     'members: membership.members.filter((m) => !m.learner).map(toAddress),',
   ),
-  bug(
+  bugIn(
+    'settle',
     'settle without a removed member',
-    300,
+    50,
     'member/api/settle.ts',
     'departing: departingMembers(settlement).map(toAddress),',
     'departing: [],',
   ),
-  bug(
+  bugIn(
+    'settle',
     'settle without a margin for clock drift',
-    200,
+    50,
     'etcd/settle.ts',
     'Math.ceil((ms * 102) / 98) + 2',
     'ms',
   ),
-  bug(
+  bugIn(
+    'settle',
     'settle without a margin for clock lag',
-    200,
+    50,
     'etcd/settle.ts',
     'lifetimeMs + CLOCK_LAG_MS',
     'lifetimeMs',
   ),
-  bug(
+  bugIn(
+    'settle',
     'shorten the wait of settled writes before the old lifetime has passed',
-    600,
+    50,
     'worker/service/settle.ts',
     'await pause(members.waitMs, signal)',
     '',
   ),
-  bug(
+  bugIn(
+    'settle',
     'settle without waiting out a missing member',
-    200,
+    50,
     'worker/service/settle.ts',
     '(complete ? 0 : missingMemberWaitMs())',
     '0',
   ),
-  bug(
+  bugIn(
+    'settle',
     'stop counting a removed member while it may still be fresh',
-    600,
+    50,
     'member/membership/removal-notices.ts',
     'Math.ceil(missingMemberWaitMs() / tickMs) + 1',
     '1',
   ),
-  bug(
+  bugIn(
+    'settle',
     'count freshness from the response',
-    600,
+    50,
     'member/peer/freshness.ts',
     'this.#currentAt = check.startedAt',
     'this.#currentAt = now',
   ),
   {
     name: 'stay fresh across a restart',
-    within: 600,
+    within: 50,
+    only: 'settle',
     mutations: [
       {
         file: 'member/peer/freshness.ts',
@@ -1004,38 +1025,50 @@ export const BUGS: readonly Bug[] = [
     'if (ahead <= 0) return',
     'if (ahead <= 0 || ahead <= lastIndex - appliedIndex) return',
   ),
-  bug(
+  bugIn(
+    'settle',
     'let a removed member confirm its freshness',
-    600,
+    50,
     'member/peer/freshness.ts',
     'else this.#host.inbox.onResponse(from, response)',
     'else logEnds.push(0)',
   ),
-  bug(
+  bugIn(
+    'settle',
     'stay fresh after the clock is set back',
-    300,
+    50,
     'member/peer/freshness.ts',
     'if (reading < this.#lastReading)',
     'if (false)',
   ),
-  bug(
+  bugIn(
+    'settle',
     'confirm freshness with the commit index',
     600,
     'member/peer/freshness.ts',
     'const last = log.lastIndex()',
     'const last = this.#host.commit',
   ),
-  bug('let hedges keep a member warm', 300, 'member/api/reads.ts', ' && !call.hedge', ''),
-  bug(
+  bugIn(
+    'settle',
+    'let hedges keep a member warm',
+    600,
+    'member/api/reads.ts',
+    ' && !call.hedge',
+    '',
+  ),
+  bugIn(
+    'settle',
     'never hedge a late refresh',
-    300,
+    600,
     'worker/routing/hedge.ts',
     'Math.max(from + nextMs, this.#pause?.until ?? 0)',
     'Number.POSITIVE_INFINITY',
   ),
-  bug(
+  bugIn(
+    'settle',
     "never let a reader's memory of an outage expire",
-    300,
+    600,
     '../packages/client/src/cache/refresher.ts',
     ' || refresh.age() >= forgetAt',
     '',

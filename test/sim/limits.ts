@@ -10,7 +10,7 @@ import { Prng } from '../harness/prng.ts'
  */
 const SINGLE_STATE_EVERY = 11n
 /** Once in this many seeds, a run has a fault that a restart does not clear. */
-const REPEATING_FAULT_EVERY = 13n
+export const REPEATING_FAULT_EVERY = 13n
 
 export interface Limits {
   readonly sliceRows: number

@@ -59,7 +59,7 @@ async function runHere(): Promise<RunStats> {
     seeds,
     from,
     every,
-    onlySettle: values.settle,
+    only: values.settle ? 'settle' : bug?.only,
     nodes: Number(values.nodes),
     seconds: Number(values.seconds),
     trace: values.trace,

@@ -2,19 +2,29 @@
 
 import { isDeploymentSeed, runDeployment } from './deployment/scenario.ts'
 import { loadEdge } from './edge-loader.ts'
+import { REPEATING_FAULT_EVERY } from './limits.ts'
 import { applyLimits, createRealMember } from './real.ts'
 import type { RunResult } from './result.ts'
 import { run } from './scenario.ts'
 import { isSettleSeed, runSettle } from './settle/scenario.ts'
 import { RunStats } from './stats.ts'
 
+export type SeedKind = 'deployment' | 'settle' | 'repeating fault' | 'plain'
+
+const SCENARIOS = {
+  deployment: runDeployment,
+  settle: runSettle,
+  'repeating fault': run,
+  plain: run,
+}
+
 export interface SuiteOptions {
   readonly seeds: number
   readonly from: bigint
   /** The step between seeds. */
   readonly every: number
-  /** Skips the seeds that do not simulate settled writes. */
-  readonly onlySettle: boolean
+  /** Skips the seeds of other kinds. */
+  readonly only: SeedKind | undefined
   /** The number of nodes, or 0 to choose three or five by seed. */
   readonly nodes: number
   readonly seconds: number
@@ -32,7 +42,7 @@ export async function runSeeds(options: SuiteOptions): Promise<RunStats> {
   const stats = new RunStats()
   for (let i = 0; i < options.seeds; i++) {
     const seed = options.from + BigInt(i * options.every)
-    if (options.onlySettle && (isDeploymentSeed(seed) || !isSettleSeed(seed))) continue
+    if (options.only !== undefined && kindOf(seed) !== options.only) continue
     const result = await runSeed(seed, options)
     let { failure } = result
     if (failure === null && options.twice) {
@@ -52,11 +62,16 @@ export async function runSeeds(options: SuiteOptions): Promise<RunStats> {
   return stats
 }
 
+function kindOf(seed: bigint): SeedKind {
+  if (isDeploymentSeed(seed)) return 'deployment'
+  if (isSettleSeed(seed)) return 'settle'
+  return seed % REPEATING_FAULT_EVERY === 0n ? 'repeating fault' : 'plain'
+}
+
 function runSeed(seed: bigint, options: SuiteOptions): Promise<RunResult> {
   const nodes = options.nodes > 0 ? options.nodes : seed % 3n === 0n ? 5 : 3
   const print = options.trace ? (line: string) => process.stdout.write(`${line}\n`) : null
-  const scenario = isDeploymentSeed(seed) ? runDeployment : isSettleSeed(seed) ? runSettle : run
-  return scenario({
+  return SCENARIOS[kindOf(seed)]({
     seed,
     nodes,
     seconds: options.seconds,

@@ -1,6 +1,7 @@
 /**
- * Checks that every linearizable read waits for a ReadIndex round that started after it arrived. A
- * read that does not is rarely stale, so the linearizability check alone would need many seeds.
+ * Checks that every linearizable read waits for a ReadIndex round that started after it arrived, and
+ * gets an index that covers every entry that was committed by then. A read that does not is rarely
+ * stale, so the linearizability check alone would need many seeds.
  */
 import { PendingReads } from '../../../src/member/proposal/pending-reads.ts'
 import { violated } from '../../harness/faults.ts'
@@ -19,15 +20,27 @@ function roundsOf(reads: PendingReads): Rounds {
   return known
 }
 
+/** The reads that have arrived in the current event. */
+const arrivals: { committed: number }[] = []
+
+/** Call this after every event, with the last index that its cluster had committed before it. */
+export function recordCommittedBefore(committed: number): void {
+  for (const arrival of arrivals.splice(0)) arrival.committed = committed
+}
+
 /** Adds the check to all members in this process. */
 export function checkReadRounds(): void {
   const { prototype } = PendingReads
   const { add, nextRound, onConfirmed } = prototype
   prototype.add = function (this: PendingReads, read) {
     const startedBefore = roundsOf(this).started.size
+    const arrival = { committed: 0 }
+    arrivals.push(arrival)
     const serve: typeof read.serve = (index) => {
       if (roundsOf(this).newestConfirmed <= startedBefore)
         violated('a read was served without a confirmed round that started after it arrived')
+      if (index < arrival.committed)
+        violated(`a read got index ${index}, but ${arrival.committed} was committed before it`)
       read.serve(index)
     }
     add.call(this, { ...read, serve })

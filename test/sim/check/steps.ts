@@ -5,6 +5,7 @@ import type { SimNode } from '../../harness/node.ts'
 import type { Inspection } from '../../harness/sim-member.ts'
 import { num } from '../codec.ts'
 import { type KnownMembership, MemberChecker } from './members.ts'
+import { recordCommittedBefore } from './read-rounds.ts'
 
 const LEADER = 2
 const Type = { AppResp: 4, Vote: 5, VoteResp: 6, PreVote: 17, PreVoteResp: 18 } as const
@@ -208,6 +209,7 @@ export class StepChecker {
   }
 
   afterEvent(node: SimNode): void {
+    recordCommittedBefore(this.disabled ? 0 : this.lastCommit)
     const member = node.incarnation?.member
     if (member === null || member === undefined || this.disabled) return
     const seen = member.inspect()

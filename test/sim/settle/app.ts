@@ -12,6 +12,9 @@ import { type EdgeReply, Isolate, type IsolateWorld } from '../deployment/isolat
 
 const URL = 'http://app'
 
+/** The extreme clock rates that the promise allows. */
+export const [SLOW_CLOCK, FAST_CLOCK] = [0.98, 1.02]
+
 export interface AppOptions {
   /** How fast the app's clock runs, relative to virtual time. */
   readonly clockRate: number

@@ -8,9 +8,13 @@ import { type FaultCounts, violated } from '../../harness/faults.ts'
 import type { Loop } from '../../harness/loop.ts'
 import type { SimNode } from '../../harness/node.ts'
 import type { ICall, SimMember } from '../../harness/sim-member.ts'
+import { Objects, type ObjectsWorld } from '../deployment/objects.ts'
+import { SLOW_CLOCK } from './app.ts'
 
 const { RANGE } = quorate.member.Method
-const SLOWEST_CLOCK = 0.98
+
+/** A member always notices when its clock is set back this far. */
+export const LARGE_STEP_MS = 3_600_000
 
 const REFRESH: ICall = {
   method: RANGE,
@@ -26,6 +30,8 @@ export class FreshnessChecker {
   private readonly served = new Map<SimNode, number>()
   /** When each object's clock was last set back by so little that it may not notice. */
   private readonly smallSteps = new Map<SimNode, number>()
+  /** The highest revision that has settled. */
+  private settled = 0
 
   constructor(loop: Loop, faults: FaultCounts) {
     this.loop = loop
@@ -36,8 +42,26 @@ export class FreshnessChecker {
     return this.history.at(-1)?.revision ?? 0
   }
 
-  /** Call this after every event that a member handles. */
-  observe(node: SimNode): void {
+  /** Returns a deployment's objects, whose refreshes are all checked. */
+  watchObjects(world: ObjectsWorld, drawClockRate: () => number): Objects {
+    const objects: Objects = new Objects({
+      ...world,
+      createMember: (ports, object, ...rest) =>
+        this.watch(world.createMember(ports, object, ...rest), () => objects.object(object, '')),
+      onCreated: (node) => {
+        node.clockRate = drawClockRate()
+      },
+      afterEvent: (node) => this.observe(node),
+    })
+    return objects
+  }
+
+  /** From now on, no member may serve an earlier revision as fresh, even if no app calls it. */
+  onSettled(revision: bigint): void {
+    this.settled = Math.max(this.settled, Number(revision))
+  }
+
+  private observe(node: SimNode): void {
     const { incarnation } = node
     const seen = incarnation?.member?.inspect()
     if (!incarnation || seen === undefined || seen.uninitialized || seen.restoring) return
@@ -64,13 +88,14 @@ export class FreshnessChecker {
   }
 
   /** Wraps a member, to check each refresh that it serves as fresh. */
-  watch(member: SimMember, nodeOf: () => SimNode): SimMember {
+  private watch(member: SimMember, nodeOf: () => SimNode): SimMember {
     const calls: SimMember['calls'] = (batch, reply) => {
       const node = nodeOf()
       const boundMs = FRESH_MS + (this.hasSmallStep(node) ? CLOCK_STEP_MS : 0)
       // One millisecond is lost to rounding.
       const due = this.revisionAt(this.loop.now - (boundMs + 1) / node.clockRate)
       const served = this.served.get(node) ?? 0
+      const { settled } = this
       member.calls(batch, (i, response) => {
         reply(i, response)
         const { method, body } = batch[i] ?? {}
@@ -79,6 +104,8 @@ export class FreshnessChecker {
         const revision = Number(decode('RangeResponse', response.body).header?.revision)
         if (revision < due)
           violated(`${node.object} served revision ${revision} as fresh, long after ${due}`)
+        if (revision < settled)
+          violated(`${node.object} served revision ${revision} as fresh after ${settled} settled`)
         if (revision < served)
           violated(`${node.object} served revision ${revision} as fresh after ${served}`)
         this.served.set(node, Math.max(revision, this.served.get(node) ?? 0))
@@ -88,8 +115,10 @@ export class FreshnessChecker {
   }
 
   /** Sends a refresh directly to an object, whether or not the edge would choose it. */
-  probe(node: SimNode, onResponse = (): void => {}): void {
-    node.call([REFRESH], onResponse)
+  probe(node: SimNode, onResponse = (_isFresh: boolean): void => {}): void {
+    node.call([REFRESH], (_, response) =>
+      onResponse(response !== null && !response.code && !response.stale),
+    )
   }
 
   /** Sends a refresh that the edge has sent to another member first. */
@@ -105,7 +134,7 @@ export class FreshnessChecker {
   /** Checks a read that an app did not mark as stale. No copy outlives `lifetimeMs`. */
   checkRead(reader: string, startedAt: number, revision: bigint, lifetimeMs: number): void {
     const due = this.revisionAt(
-      startedAt - (FRESH_MS + CLOCK_STEP_MS + lifetimeMs + CLOCK_LAG_MS + 2) / SLOWEST_CLOCK,
+      startedAt - (FRESH_MS + CLOCK_STEP_MS + lifetimeMs + CLOCK_LAG_MS + 2) / SLOW_CLOCK,
     )
     if (revision < due) violated(`${reader} read revision ${revision} as fresh, long after ${due}`)
   }

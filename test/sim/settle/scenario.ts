@@ -17,7 +17,6 @@ import {
   SetCacheLifetime,
 } from '../../../packages/client/src/rpc.ts'
 import { KEEP_WARM_INTERVAL_MS, KEEP_WARM_MS } from '../../../src/limits.ts'
-import { Role } from '../../../src/raft/index.ts'
 import { regionPoint } from '../../../src/worker/routing/proximity.ts'
 import { bytes, text } from '../../harness/encoding.ts'
 import { FaultCounts, violated } from '../../harness/faults.ts'
@@ -25,33 +24,30 @@ import { Loop } from '../../harness/loop.ts'
 import { Network } from '../../harness/network.ts'
 import type { SimNode } from '../../harness/node.ts'
 import { Prng } from '../../harness/prng.ts'
-import { put } from '../../harness/requests.ts'
 import { Trace } from '../../harness/trace.ts'
 import { Chaos } from '../chaos.ts'
 import type { IsolateWorld } from '../deployment/isolate.ts'
-import { Objects, type ObjectsWorld } from '../deployment/objects.ts'
+import type { Objects, ObjectsWorld } from '../deployment/objects.ts'
 import { VirtualTime } from '../deployment/virtual-time.ts'
 import { drawLimits } from '../limits.ts'
 import { limitsOf } from '../real.ts'
 import { describeFailure, type RunOptions, type RunResult } from '../result.ts'
-import { App, requireClientError } from './app.ts'
+import { App, FAST_CLOCK, requireClientError, SLOW_CLOCK } from './app.ts'
 import { checkAvailability } from './availability.ts'
-import { FreshnessChecker } from './freshness.ts'
+import { FreshnessChecker, LARGE_STEP_MS } from './freshness.ts'
 import { BULK, PREFIX, SettledWrites } from './settled-writes.ts'
+import { checkWorstCases } from './worst-cases.ts'
 
 const INITIAL_REGIONS = ['wnam', 'weur', 'apac']
 const LEARNER_REGION = 'oc'
 const REGIONS = [...INITIAL_REGIONS, LEARNER_REGION]
 const LIFETIMES_MS = [200, 500, 500, 1000, 2000]
-const [SLOW_CLOCK, FAST_CLOCK] = [0.98, 1.02]
 /** More than `Limits.longChanges` in most runs, so that deleting them takes several slices. */
 const BULK_KEYS = 30
 /** The mean time between two reads of a busy app, in milliseconds. */
 const READ_INTERVAL_MS = 4
 const RECOVERY_TIMEOUT_MS = 120_000
 const COOL_DOWN_MARGIN_MS = 30_000
-/** A member always notices when its clock is set back this far. */
-const LARGE_STEP_MS = 3_600_000
 
 /** The result of a settled write. */
 interface SettledWrite {
@@ -76,6 +72,8 @@ export async function runSettle(options: RunOptions): Promise<RunResult> {
   const scenario = new Scenario({ seed, loop, net, faults, trace, limits, createMember })
   let failure: string | null = null
   try {
+    await checkWorstCases(options, faults, trace)
+    options.applyLimits(limits)
     await scenario.run(options.seconds)
     await checkAvailability(options, faults, trace)
   } catch (error) {
@@ -109,7 +107,6 @@ class Scenario {
   successes = 0
   private readonly world: ObjectsWorld
   private readonly prng: Prng
-  private readonly latencyMs: number
   private readonly time: VirtualTime
   private readonly isolateWorld: IsolateWorld
   private readonly chaos: Chaos
@@ -132,23 +129,13 @@ class Scenario {
     this.world = world
     this.prng = new Prng(seed, 'course')
     this.isCalm = new Prng(seed, 'no partitions').chance(0.15)
-    this.latencyMs = this.prng.pick([1, 1, 5, 40])
-    net.latencyMs = this.latencyMs
+    net.latencyMs = this.prng.pick([1, 1, 5, 40])
     const time = new VirtualTime(loop)
     this.time = time
-    const freshness = new FreshnessChecker(loop, faults)
-    this.freshness = freshness
-    this.objects = new Objects({
-      ...world,
-      createMember: (ports, object, ...rest) =>
-        freshness.watch(world.createMember(ports, object, ...rest), () =>
-          this.objects.object(object, ''),
-        ),
-      onCreated: (node) => {
-        node.clockRate = this.prng.pick([SLOW_CLOCK, SLOW_CLOCK, FAST_CLOCK])
-      },
-      afterEvent: (node) => freshness.observe(node),
-    })
+    this.freshness = new FreshnessChecker(loop, faults)
+    this.objects = this.freshness.watchObjects(world, () =>
+      this.prng.pick([SLOW_CLOCK, SLOW_CLOCK, FAST_CLOCK]),
+    )
     this.isolateWorld = {
       ...{ time, net, faults, prng: new Prng(seed, 'isolates'), limits: limitsOf(limits) },
       jitter: new Prng(seed, 'jitter'),
@@ -208,7 +195,6 @@ class Scenario {
     this.repeat(prng.pick([5, 200]), async () =>
       this.freshness.probe(prng.pick(this.objects.nodes)),
     )
-    this.repeat(prng.pick([5000, 60_000]), async () => this.cutOffDuringCheck())
     chaos.start()
     await time.run((seconds || prng.pick([20, 30])) * 1000)
     chaos.heal()
@@ -271,32 +257,6 @@ class Scenario {
     const { prng } = this
     if (prng.chance(0.4)) this.freshness.stepBack(node, prng.float())
     else node.jump(prng.pick([50, 1000, 10_000, -LARGE_STEP_MS]))
-  }
-
-  /**
-   * Delays the responses to a member's check, and makes it miss a write in the meantime. It is then
-   * cut off completely, and read from just before the check expires.
-   */
-  private cutOffDuringCheck(): void {
-    const { loop, limits, net } = this.world
-    const { nodes } = this.objects
-    const leader = nodes.find((n) => n.incarnation?.member?.inspect().role === Role.Leader)
-    const node = this.prng.pick(nodes)
-    if (leader === undefined || leader === node) return
-    const name = node.object.split(/[/.]/)[1] ?? ''
-    node.jump(limits.freshMs)
-    loop.after(0.5 * this.latencyMs, () => {
-      net.latencyMs = limits.freshMs / 20
-    })
-    loop.after(2 * this.latencyMs, () => {
-      net.latencyMs = this.latencyMs
-      this.cutOff(name, [leader])
-      leader.call([{ ...put('missed'), requestId: this.prng.bytes(16) }], () => {})
-    })
-    this.freshness.probe(node, () => {
-      this.cutOff(name)
-      loop.after((limits.freshMs - 3) / node.clockRate, () => this.freshness.probe(node))
-    })
   }
 
   /** Reports whether every member is up to date, using only calls that do not wake the cluster. */
@@ -392,6 +352,7 @@ class Scenario {
     const result = await this.attempt(name, write)
     if (result === null) return false
     record(this.settled, result.revision)
+    this.freshness.onSettled(result.revision)
     if (result.unconfirmed?.length === 0) record(this.confirmed, result.revision)
     else this.world.faults.hit('settled without a member')
     read()
@@ -463,13 +424,13 @@ class Scenario {
   }
 
   /** Partitions a member, often for longer than it stays fresh. Apps can still reach it. */
-  private cutOff(name: string, from = this.objects.nodes): void {
+  private cutOff(name: string): void {
     if (this.isCalm) return
     const { net, loop, limits } = this.world
     const links = this.objects.nodes
       .filter(({ object }) => object.split(/[/.]/)[1] === name)
       .flatMap(({ object: own }) =>
-        from.flatMap(({ object }) => [`${own}>${object}`, `${object}>${own}`]),
+        this.objects.nodes.flatMap(({ object }) => [`${own}>${object}`, `${object}>${own}`]),
       )
     for (const link of links) net.blocked.add(link)
     loop.after(3 * (this.lifetimeMs + this.prng.float() * limits.freshMs), () => {
