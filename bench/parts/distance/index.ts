@@ -159,8 +159,9 @@ function table({ regions }: Layout, rows: readonly Row[]): Table {
   }
 }
 
+/** Draws the lowest rate, because the others depend on the machine's spare CPU time. */
 function chart(rows: readonly Row[]): string {
-  const load = RATES.at(-1)?.load
+  const load = RATES[0]?.load
   const groups = rows
     .filter((row) => row.load === load && row.networkMs > 0)
     .map((row) => ({
