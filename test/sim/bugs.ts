@@ -171,7 +171,7 @@ export const BUGS: readonly Bug[] = [
   ),
   bug(
     'serve reads before an entry of the current term is committed',
-    1500,
+    200,
     'raft/leader.ts',
     '|| node.hasCommittedInTerm',
     '|| true',
@@ -799,7 +799,7 @@ export const BUGS: readonly Bug[] = [
   ),
   bug(
     'read at the leader’s commit index although followers may be ahead',
-    1500,
+    100,
     'raft/reads.ts',
     'node.config.oneRound ? node.log.lastIndex : node.log.committed',
     'node.log.committed',
