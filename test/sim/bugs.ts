@@ -1044,7 +1044,7 @@ export const BUGS: readonly Bug[] = [
   bugIn(
     'settle',
     'confirm freshness with the commit index',
-    600,
+    50,
     'member/peer/freshness.ts',
     'const last = log.lastIndex()',
     'const last = this.#host.commit',

@@ -30,7 +30,7 @@ const REST_MS = 10_000
 
 interface WorstCase {
   play(stage: Stage): Promise<void>
-  readonly clockLagMs?: number
+  readonly limits?: Partial<Limits>
 }
 
 const CASES: Readonly<Record<string, WorstCase>> = {
@@ -40,9 +40,16 @@ const CASES: Readonly<Record<string, WorstCase>> = {
   'a clock is set back': { play: (s) => s.missWrite(s.replica, async () => s.setClockBack()) },
   'a clock is set back in a restart': { play: (s) => s.missWrite(s.replica, () => s.restart()) },
   'a removed member returns': { play: (s) => s.returnAfterRemoval() },
+  'only the leader knows of a commit': {
+    play: (s) => s.hideCommit(),
+    limits: { oneRound: 'none' },
+  },
   'a check is slow': { play: (s) => s.delayCheck() },
   'a reader has a slow clock': { play: (s) => s.readAroundWrite() },
-  'a reader has a lagging clock': { play: (s) => s.readAroundWrite(), clockLagMs: LAG_MS },
+  'a reader has a lagging clock': {
+    play: (s) => s.readAroundWrite(),
+    limits: { clockLagMs: LAG_MS },
+  },
   'a response is slow': { play: (s) => s.readAroundWrite({ responseDelayMs: () => 500 }) },
   'the lifetime is lowered': { play: (s) => s.readAroundWrite({}, SHORT_LIFETIME_MS) },
 }
@@ -52,12 +59,13 @@ export async function checkWorstCases(
   faults: FaultCounts,
   trace: Trace,
 ): Promise<void> {
-  for (const [name, { play, clockLagMs = 0 }] of Object.entries(CASES)) {
+  for (const [name, { play, limits: own }] of Object.entries(CASES)) {
     const loop = new Loop()
     const limits: Limits = {
       ...drawLimits(new Prng(seed, 'shape'), seed),
-      ...{ freshMs: 4000, clockLagMs, keepsWarm: false },
+      ...{ freshMs: 4000, clockLagMs: 0, keepsWarm: false },
       ...{ oldCodeIncarnations: 0, leaders: null, corruptCheckMs: 0 },
+      ...own,
     }
     applyLimits(limits)
     trace.event(0, 'worst case', name)
@@ -161,6 +169,20 @@ class Stage {
     await this.time.sleep(missingMemberWaitMs() + REST_MS)
     this.world.net.blocked.clear()
     await this.refresh(this.replica)
+  }
+
+  /** The member asks voters that have stored a write, but do not know that it is committed. */
+  async hideCommit(): Promise<void> {
+    const { time, replica, leader } = this
+    const { net, limits } = this.world
+    await time.sleep(REST_MS)
+    this.cutOff(replica, [leader])
+    leader.call([{ ...put(KEY), requestId: net.prng.bytes(16) }], () => this.cutOff(leader))
+    await time.sleep(500)
+    await this.refresh(replica)
+    this.cutOff(replica)
+    await time.sleep((limits.freshMs - 100) / SLOW_CLOCK)
+    await this.refresh(replica)
   }
 
   /** The member misses a write while the responses to its check are on their way. */
