@@ -1073,21 +1073,24 @@ export const BUGS: readonly Bug[] = [
     ' || refresh.age() >= forgetAt',
     '',
   ),
-  bug(
+  bugIn(
+    'settle',
     'let a rollout outlive a delete of its absent field',
     300,
     'member/apply/rollouts.ts',
     "if (op.kind !== 'deleteRange' && op.kind !== 'rollback') return []",
     "if (op.kind !== 'rollback') return []",
   ),
-  bug(
+  bugIn(
+    'settle',
     'leave rollouts out of a snapshot',
     300,
     'member/peer/catch-up.ts',
     'host.rollouts.restore(rollouts)',
     '',
   ),
-  bug(
+  bugIn(
+    'settle',
     'serve a candidate from a stale copy',
     300,
     '../packages/client/src/config/reader.ts',
