@@ -106,10 +106,10 @@ test('the tutorial works from start to finish', { timeout: 900_000 }, async () =
   await expectShop('Sale: 20% off everything')
 
   // The traffic must outlast the command on a slow machine, and stop with it.
-  const traffic = next().replace('http://localhost:8787', url).replace('1-2000', '1-20000')
+  const traffic = next().replace('http://localhost:8787', url).replace('seq 2000', 'seq 20000')
   const rollout = shell(app, `trap 'kill $!' EXIT\n${traffic}`)
-  expect(await rollout.exited, rollout.output()).toBe(1)
-  expect(rollout.output()).toMatch(/Aborted: at 10%, trial (\d+) of \1 failed .*No reader has/s)
+  expect(await rollout.exited, rollout.output()).toBe(6)
+  expect(rollout.output()).toMatch(/Aborted at 25%.* 100% failed in the trial.*Confirmed: the/s)
   expect(await (await fetch(url)).text()).toContain('$2.40')
 
   expect(await run(app, next())).toContain('2 passed')
