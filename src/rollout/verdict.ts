@@ -94,7 +94,7 @@ function silence({ denied, anonymous }: Tally): string {
     return "Reports are denied. Grant the app's user write permission on `.rollout/report` under the prefix."
   if (anonymous > 0)
     return `${count(anonymous, 'request')} had no user ID. Pass one to config.run or to the middleware.`
-  return 'No requests are being reported. Serve them with config.run or the middleware.'
+  return 'Waiting for requests. The app must serve them with config.run or the middleware.'
 }
 
 /** Returns what keeps any stage from passing, even if it shows no harm. */
