@@ -178,6 +178,7 @@ describe('ending', () => {
     ['config set shop/ --reset c', 'Ended the rollout of c=2', 'ABORTED a=1 b=1'],
     ['config set shop/ b=2', 'the rollout of c=2 is running', 'RUNNING a=1 b=2'],
     ['config rollback shop/ --to 3', 'Ended the rollout of c=2', 'ABORTED a=1 b=1'],
+    ['rollback shop/ --prefix --to 3 --dry-run', 'c=2 is running', 'RUNNING a=1 b=1'],
     ['config get shop/', 'the rollout of c=2 is running', 'RUNNING a=1 b=1'],
   ])('%s says "%s"', async (line, text, stored) => {
     const { run, start, state } = await setUp()
@@ -304,9 +305,12 @@ test('a push does not roll out over a change that overtakes it', async () => {
   expect(await state()).toBe('NONE a=0 b=1')
 })
 
-test('a server without rollouts takes other commands, and rejects a rollout', async () => {
+test.each([
+  ['server', failure(404, 5)],
+  ['member', failure(501, 12)],
+])('an old %s takes other commands, and rejects a rollout', async (_, respond) => {
   const { run, push, network, state } = await setUp()
-  network.hook = (path) => path.includes('/rollout/') && failure(404, 5)()
+  network.hook = (path) => path.includes('/rollout/') && respond()
   expect((await push({ a: 2, b: 1 })).code).toBe(0)
   expect((await run('config get shop/')).err).not.toContain('rollout')
   expect(await push({ a: 3, b: 1 }, '--rollout')).toMatchObject(result(1, 'cannot run rollouts'))

@@ -1,5 +1,6 @@
 import type { RollbackResult } from '@quorate/client'
 import type { Command } from 'commander'
+import { mentionRollout } from '../config/report.ts'
 import { connect } from '../connect.ts'
 import { CommandError } from '../errors.ts'
 import { example } from '../help.ts'
@@ -25,7 +26,8 @@ export function register(program: Command): void {
       `Restore a key or a range of keys to an earlier revision.
 
 All keys change atomically, in one new revision. Keys that were created since then are deleted. Keys
-that have a lease or had one then, such as locks and service registrations, are skipped.
+that have a lease or had one then, such as locks and service registrations, are skipped. A rollout of
+any key in the range ends.
 
 etcd does not support this command.`,
     )
@@ -66,6 +68,8 @@ etcd does not support this command.`,
         }),
       })
       if (!dryRun) await settleIfRequested(client, options, { header: { revision } })
+      // The changes do not show that the rollback would end a rollout.
+      else if (options.prefix && key.endsWith('/')) await mentionRollout(client, key)
     })
   example(
     command,

@@ -85,7 +85,7 @@ export async function endRollout(
   try {
     const { header } = await client.call(EndRollout, request)
     const state = promote ? 'PROMOTED' : 'ABORTED'
-    return { ...rollout, state, reason: message ?? '', revision: header?.revision ?? 0n }
+    return { ...rollout, state, reason: '', revision: header?.revision ?? 0n }
   } catch (error) {
     if (!hasReason(error, 'rolloutNotRunning')) throw error
     return findRollout(client, prefix, rollout)
