@@ -45,9 +45,11 @@ app.get('/started', (c) => c.json(started))
 app.onError((_, c) => c.json({ mode: 'throw' }, 500))
 
 export default {
-  fetch(request: Request) {
+  fetch(request: Request, _: unknown, ctx: ExecutionContext) {
     if (!LOADER || !new URL(request.url).searchParams.has('once')) return app.fetch(request)
     const isolate = LOADER.get(null, () => ({ ...JSON.parse(CODE), env: { QUORATE } }))
+    // A loaded isolate that nothing refers to can be destroyed before its reports are sent.
+    ctx.waitUntil(scheduler.wait(20_000).then(() => isolate))
     return isolate.getEntrypoint().fetch(request)
   },
 }
