@@ -139,7 +139,7 @@ export function Revision(props: RevisionProps) {
   )
 }
 
-/** Separates the results of rollouts from the changes to list, and from those that can be undone. */
+/** Separates the results of rollouts from the changes to list, and those that can be undone. */
 function splitChanges({ changes }: HistoryRevision) {
   return {
     results: changes.flatMap((change) => resultOf(change) ?? []),

@@ -1,6 +1,6 @@
 /** The result of a rollout, as the history stores it. Its JSON is untrusted. */
 import type { Entry } from '@quorate/client'
-import type { GroupFigures } from '../../../../src/rollout/types.ts'
+import type { GroupFigures } from '../../../../src/rollout/index.ts'
 import { type Raw, toRaw } from '../keys/raw.ts'
 
 const RESULT_KEY = '.rollout/last'

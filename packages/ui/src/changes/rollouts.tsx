@@ -1,5 +1,5 @@
 /** Shows the result and the figures of a rollout. */
-import type { GroupFigures } from '../../../../src/rollout/types.ts'
+import type { GroupFigures } from '../../../../src/rollout/index.ts'
 import { formatMessage } from '../keys/raw.ts'
 import { Badge } from '../parts/layout.tsx'
 import { hrefOf } from '../router.ts'

@@ -1,6 +1,5 @@
 /** The part of the review that explains a rollout, and has its options. */
-import type { Signal } from '../../../../src/rollout/types.ts'
-import { DEFAULTS } from '../../../../src/rollout/verdict.ts'
+import { DEFAULTS, type Signal } from '../../../../src/rollout/index.ts'
 
 /** Fields of StartRolloutRequest. */
 export interface Options {

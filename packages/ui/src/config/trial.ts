@@ -14,7 +14,7 @@ const MAX_POLL_MS = 15_000
 
 /** A running rollout, as it concerns a writer. */
 export interface Trial {
-  /** Each field's JSON in the trial, or null for no key. Unset if the user may not read them all. */
+  /** Each field's JSON in the trial, or null for no key. Unset if some are not readable. */
   readonly values?: ReadonlyMap<Raw, string | null>
 }
 
@@ -82,7 +82,7 @@ export function useRollout(session: Session, prefix: Raw) {
   return { rollout, rejections, error, refresh: () => setRefreshes((count) => count + 1) }
 }
 
-export const folderOf = (key: Raw): Raw => key.slice(0, key.lastIndexOf('/') + 1)
+const folderOf = (key: Raw): Raw => key.slice(0, key.lastIndexOf('/') + 1)
 
 /** A rollback of more configurations than this gets a general warning. */
 const MAX_CHECKED_PREFIXES = 32
