@@ -114,6 +114,7 @@ const PACKAGE_EXCEPTIONS = [
   "if (message === 'costly') return message",
   "message === null || message === 'costly'",
   "message === 'ready'",
+  'message?.startsWith(`Rollout ',
 ]
 
 test('the packages compare a message only in the listed places', () => {
