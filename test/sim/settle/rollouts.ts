@@ -152,9 +152,11 @@ class Rollouts {
   private serve(config: Config<Values>): void {
     const request = async (): Promise<void> => {
       const { gone, ended } = this
-      await config.run(this.prng.int(2 ** 30), ({ a = '', b = '', absent }, trial) => {
+      await config.run(this.prng.int(2 ** 30), async ({ a = '', b = '', absent }, trial) => {
         if (a !== b || absent !== undefined) violated(`a request got both ${a} and ${b}`)
-        if (gone.has(a) || (trial.isTrial && ended.has(a)))
+        // A stale copy may still have a value that was promoted, but never a trial.
+        const isExcused = gone.has(a) && !trial.isTrial && (await config.snapshot()).stale
+        if ((gone.has(a) && !isExcused) || (trial.isTrial && ended.has(a)))
           violated(`a request got ${a} after its end had settled`)
         if (a.startsWith('bad') && !trial.isTrial) violated(`${a} was promoted`)
         if (a.startsWith('bad')) trial.fail()
