@@ -20,7 +20,8 @@ const PLAN: Plan = {
   deadline: DEADLINE,
 }
 const TIMEOUT = BAKE + MAX_ROLLOUT_HOLD_MS
-const NO_REPORTS = 'Waiting for requests. The app must serve them with config.run or the middleware.'
+const NO_REPORTS =
+  'Waiting for requests. The app must serve them with config.run or the middleware.'
 const BAKING = 'No harm so far. Waiting for the bake time to pass.'
 
 const setting = (stage: number, trialOneIn = 1, controlOneIn = 1) => ({

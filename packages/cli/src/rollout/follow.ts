@@ -22,7 +22,7 @@ const MAX_OUTAGE_MS = 600_000
 /** The errors that no retry cures. */
 const FINAL_CODES = ['PERMISSION_DENIED', 'UNAUTHENTICATED', 'INVALID_ARGUMENT', 'UNIMPLEMENTED']
 
-export function isJsonOutput(command: Command): boolean {
+function isJsonOutput(command: Command): boolean {
   return command.opts().json === true || globalsOf(command).writeOut.startsWith('json')
 }
 
