@@ -58,6 +58,12 @@ export const MAX_TALLY_BYTES = 128 * KiB
 
 /**
  * How long a rollout's stage may be held beyond its bake time. If exceeded: the rollout is aborted.
- * The last stage can wait for more users until the deadline.
+ * The last stage of a quiet app can wait for more users until the deadline.
  */
 export const MAX_ROLLOUT_HOLD_MS = 30 * 60_000
+
+/**
+ * The sampled requests per day up to which the last stage can wait until the deadline. More
+ * reports could use up the free plan's requests. If exceeded: `MAX_ROLLOUT_HOLD_MS` applies.
+ */
+export const MAX_HELD_REQUESTS = 10_000

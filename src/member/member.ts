@@ -218,7 +218,7 @@ export class Member {
   }
 
   #onTransactionDone(): void {
-    const newer = this.engine?.unknownFormat ?? null
+    const newer = this.engine?.format.unsupportedFormat ?? null
     if (newer !== null) this.#retire(new NewerDataError(newer, this.#maxFormat).message)
   }
 

@@ -1,14 +1,18 @@
 /** Looks for the ways in which the trial is worse than the control, and describes them. */
 import { trialShare } from './sampling.ts'
 import { compare, mean, shortfall, withoutWorst } from './statistics.ts'
-import { millisecondsOf, type Outcomes, quieterBy, slowerBy, type Traffic } from './tally.ts'
+import { millisecondsOf, type Outcomes, quieterBy, slownessOf, type Traffic } from './tally.ts'
 import type { Plan, Setting, Signal } from './types.ts'
 import type { Samples } from './users.ts'
 
 /** The evidence that makes a difference clear. Chance rarely reaches it, however often we look. */
 const CLEAR = 9
 /** The evidence that holds a stage: for any difference that matters, and for a large one. */
-const [SUSPECT, SUSPECT_IF_LARGE] = [3, 1]
+const [SUSPECT, SUSPECT_IF_LARGE] = [3, 0.5]
+/** The evidence that aborts if a very large difference has lasted. */
+const LASTING = 1
+/** Durations are compared with this much added, so that a few milliseconds make no difference. */
+const LATENCY_FLOOR_MS = 100
 /** With fewer users in the trial, the test's approximation is too rough for a clear result. */
 const MIN_CLEAR_USERS = 4
 /** After this many requests per user, more of them would not change a difference. */
@@ -40,17 +44,24 @@ interface Scope {
 const share = (what: string) => (trial: number, control: number) =>
   `${percent(trial)} ${what} in the trial, against ${percent(control)} in the control group`
 
-const RULES: Readonly<Record<Exclude<keyof Outcomes, 'requests'> | 'unfinished', Rule>> = {
+const RULES: Readonly<
+  Record<Exclude<keyof Outcomes, 'requests' | 'slowness'> | 'unfinished', Rule>
+> = {
   errors: { signal: 'errors', effects: [0.001, 0.02], describe: share('failed') },
-  clientErrors: { signal: '4xx', effects: [0.02, 0.2], describe: share('got a 4xx status') },
-  redirects: { signal: 'redirects', effects: [0.02, 0.2], describe: share('were redirected') },
-  slowness: {
-    signal: 'latency',
-    effects: [slowerBy(2), slowerBy(4)],
-    describe: (trial, control) =>
-      `a typical one took ${millisecondsOf(trial)} ms in the trial, against ${millisecondsOf(control)} ms in the control group`,
-  },
+  clientErrors: { signal: '4xx', effects: [0.02, 0.15], describe: share('got a 4xx status') },
+  redirects: { signal: 'redirects', effects: [0.02, 0.15], describe: share('were redirected') },
   unfinished: { signal: 'traffic', effects: [0.01, 0.2], describe: share('did not finish') },
+}
+
+/** Twice the control's mean duration matters, and four times is large. */
+function latencyRule({ control }: Samples): Rule {
+  const usual = mean(withoutWorst(control)) + slownessOf(LATENCY_FLOOR_MS)
+  return {
+    signal: 'latency',
+    effects: [usual, 3 * usual],
+    describe: (trial, others) =>
+      `the mean duration was ${millisecondsOf(trial)} ms in the trial, against ${millisecondsOf(others)} ms in the control group`,
+  }
 }
 
 /** Judges the requests that read a field, or any changed field. */
@@ -63,7 +74,7 @@ export function judgeOutcomes(plan: Plan, outcomes: Outcomes, field?: string): F
     judge(scope, RULES.errors, outcomes.errors),
     judge(scope, RULES.clientErrors, outcomes.clientErrors, repaired),
     judge(scope, RULES.redirects, outcomes.redirects, repaired),
-    judge(scope, RULES.slowness, outcomes.slowness),
+    judge(scope, latencyRule(outcomes.slowness), outcomes.slowness),
   ].filter((finding) => finding !== undefined)
 }
 
@@ -117,7 +128,9 @@ function judge(
   const isClear = evidence >= CLEAR + correction && trial.users >= MIN_CLEAR_USERS
   // A few busy users can never make a difference clear, and waiting would only harm them more.
   const isLasting =
-    excess - allowance >= 2 * large && mean(withoutWorst(requests.trial)) >= LASTING_REQUESTS
+    evidence >= LASTING &&
+    excess - allowance >= 2 * large &&
+    mean(withoutWorst(requests.trial)) >= LASTING_REQUESTS
   return {
     kind: isClear || isLasting ? 'harm' : 'doubt',
     text: `${subject}, ${describe(mean(trial), mean(control))} (${trial.users} and ${control.users} users)`,

@@ -6,14 +6,14 @@ import type { Figures, GroupFigures, Report } from './types.ts'
 import { type Samples, UserTable } from './users.ts'
 
 /** Change it with the layout, so that a new release drops the counts of an old one. */
-const FORMAT = 2
+const FORMAT = 3
 const REJECTION_BYTES = 200
 /** The size of a table, unless there are too many fields. It has 1,000 or 600 rows. */
 const TABLE_BYTES = 24 * 1024
 /** The memory left for the objects that point into the buffer. */
 const OVERHEAD_BYTES = 16 * 1024
 /** A user's further requests are ignored, so that no counter overflows. */
-const MAX_REQUESTS = 1_000_000
+const MAX_REQUESTS = 100_000
 /** How long a request counts toward the current rate: the time constant of its decay. */
 const RATE_MS = 30_000
 
@@ -39,18 +39,15 @@ const [STARTED, ENDED] = [0, 1]
 /** The counters of a user's requests that read a field. */
 const [READS, ERRORS, CLIENT_ERRORS, REDIRECTS, SLOWNESS] = [0, 1, 2, 3, 4]
 
-/** Durations are compared on a logarithmic scale, on which a few milliseconds make no difference. */
-const LATENCY_FLOOR_MS = 100
-const LATENCY_RANGE = Math.log(1000)
-const SLOWNESS_UNIT = 4000
+/** Longer durations count as this long, in milliseconds. */
+const MAX_DURATION_MS = 30_000
 const REQUESTS_RANGE = Math.log(MAX_REQUESTS)
 
-/** Returns the difference in the measure `slowness` if responses take `factor` times as long. */
-export const slowerBy = (factor: number): number => Math.log(factor) / LATENCY_RANGE
-/** Returns the difference in the measure `quietness` if users send `factor` times fewer requests. */
+/** Returns the rise in the measure `quietness` if users send `factor` times fewer requests. */
 export const quieterBy = (factor: number): number => Math.log(factor) / REQUESTS_RANGE
-export const millisecondsOf = (slowness: number): number =>
-  Math.round(LATENCY_FLOOR_MS * Math.expm1(slowness * LATENCY_RANGE))
+/** The measure `slowness` is a mean duration, as a share of the longest. */
+export const slownessOf = (ms: number): number => ms / MAX_DURATION_MS
+export const millisecondsOf = (slowness: number): number => Math.round(slowness * MAX_DURATION_MS)
 
 const get = (row: Uint32Array, at: number): number => row[at] ?? 0
 const requestsOf = (row: Uint32Array, at: number): number =>
@@ -71,7 +68,8 @@ const OUTCOMES = {
   // Failures are not timed. They are often fast, which would make a repair look slow.
   slowness: (row: Uint32Array, at: number) =>
     get(row, at + SLOWNESS) /
-    (SLOWNESS_UNIT * (get(row, at + READS) - get(row, at + ERRORS) - get(row, at + CLIENT_ERRORS))),
+    (MAX_DURATION_MS *
+      (get(row, at + READS) - get(row, at + ERRORS) - get(row, at + CLIENT_ERRORS))),
 }
 
 export type Traffic = Readonly<Record<keyof typeof TRAFFIC, Samples>>
@@ -229,8 +227,8 @@ export class Tally {
     else if (outcome === 'clientError') rows[at + CLIENT_ERRORS] = get(rows, at + CLIENT_ERRORS) + 1
     else {
       if (outcome === 'redirect') rows[at + REDIRECTS] = get(rows, at + REDIRECTS) + 1
-      const slowness = durationMs > 0 ? Math.min(1, slowerBy(1 + durationMs / LATENCY_FLOOR_MS)) : 0
-      rows[at + SLOWNESS] = get(rows, at + SLOWNESS) + Math.round(SLOWNESS_UNIT * slowness)
+      const ms = durationMs > 0 ? Math.min(MAX_DURATION_MS, Math.round(durationMs)) : 0
+      rows[at + SLOWNESS] = get(rows, at + SLOWNESS) + ms
     }
   }
 

@@ -27,7 +27,6 @@ export interface Setting {
 
 /** How far a rollout has come. Each new setting is a step, whose counts start from zero. */
 export interface Position extends Setting {
-  readonly stageStartedAt: number
   readonly stepStartedAt: number
 }
 

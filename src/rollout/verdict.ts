@@ -1,5 +1,5 @@
 /** Decides what a rollout does next. See "The verdict" in docs/internals/rollouts.md. */
-import { MAX_ROLLOUT_HOLD_MS } from '../limits.ts'
+import { MAX_HELD_REQUESTS, MAX_ROLLOUT_HOLD_MS } from '../limits.ts'
 import { count, type Finding, judgeOutcomes, judgeTraffic, percent, quote } from './harm.ts'
 import { afterMeasuring, afterSpike, settingFor } from './sampling.ts'
 import { mean, upperBound } from './statistics.ts'
@@ -7,11 +7,13 @@ import type { Outcomes, Tally } from './tally.ts'
 import type { Decision, Plan, Position } from './types.ts'
 import type { Samples } from './users.ts'
 
+const DAY_MS = 86_400_000
+
 export const DEFAULTS = {
   stages: [1, 10, 50],
   bakeMs: 300_000,
   minUsers: 15,
-  durationMs: 86_400_000,
+  durationMs: DAY_MS,
 }
 
 /** How long a step of stage 0 lasts, unless the bake time is shorter. */
@@ -42,7 +44,10 @@ export function decide(plan: Plan, position: Position, tally: Tally, now: number
 
   const isFinal = stage >= plan.stages.length
   const loss = findings.find(({ kind }) => kind === 'loss')
-  const heldUntil = isFinal && !loss ? Infinity : stepStartedAt + plan.bakeMs + MAX_ROLLOUT_HOLD_MS
+  const { trial, control } = tally.requests
+  const days = Math.max(1, (now - stepStartedAt) / DAY_MS)
+  const mayWait = isFinal && !loss && trial + control + tally.anonymous < MAX_HELD_REQUESTS * days
+  const heldUntil = mayWait ? Infinity : stepStartedAt + plan.bakeMs + MAX_ROLLOUT_HOLD_MS
   const wait = (reason: string, until = Infinity): Decision => {
     if (now >= plan.deadline) return { kind: 'abort', reason: `The deadline has passed. ${reason}` }
     if (now >= heldUntil) return { kind: 'abort', reason: `The stage has timed out. ${reason}` }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { MAX_ROLLOUT_HOLD_MS } from '../../src/limits.ts'
+import { MAX_HELD_REQUESTS, MAX_ROLLOUT_HOLD_MS } from '../../src/limits.ts'
 import {
   DEFAULTS,
   decide,
@@ -32,7 +32,7 @@ const setting = (stage: number, trialOneIn = 1, controlOneIn = 1) => ({
 const LAST = setting(3)
 
 function verdict(at: Setting, tally: Tally, now: number, plan: Partial<Plan> = {}) {
-  return decide({ ...PLAN, ...plan }, { ...at, stageStartedAt: 0, stepStartedAt: 0 }, tally, now)
+  return decide({ ...PLAN, ...plan }, { ...at, stepStartedAt: 0 }, tally, now)
 }
 
 /** Returns a tally whose reports span the bake time. The last request reads no changed field. */
@@ -157,7 +157,7 @@ describe('harm', () => {
     [
       'latency',
       { durationMs: 8000 },
-      'a typical one took 8005 ms in the trial, against 50 ms in the control group (25 and 25 users).',
+      'the mean duration was 8000 ms in the trial, against 50 ms in the control group (25 and 25 users).',
     ],
   ] as const
 
@@ -315,9 +315,9 @@ describe('the last stage', () => {
 
 describe('the reason of a promotion', () => {
   test('covers users who got a 4xx status, unless that is exempt', () => {
-    const refused = trial(5, { ...TEN, from: 20, outcome: 'clientError' })
-    const groups = [trial(20, TEN), refused, control(25, TEN)]
-    expect(final(groups)).toEqual(promote(25, '43%'))
+    const refused = trial(2, { ...TEN, from: 23, outcome: 'clientError' })
+    const groups = [trial(23, TEN), refused, control(25, TEN)]
+    expect(final(groups)).toEqual(promote(25, '28%'))
     expect(final(groups, { ignore: ['4xx'] })).toEqual(promote(25, '11%'))
   })
 
@@ -327,4 +327,28 @@ describe('the reason of a promotion', () => {
       reason: `${promote(25, '11%').reason} Requests without a user ID did not try it.`,
     })
   })
+})
+
+describe('a change that harms only some', () => {
+  test('is aborted if one request in seven takes 8 seconds', () => {
+    const slow = trial(25, { requests: 1, durationMs: 8000 })
+    expect(final([trial(25, { requests: 6 }), slow, control(25, TEN)]).kind).toBe('abort')
+  })
+
+  test.each([
+    [2, 15, 'error'],
+    [5, 25, 'clientError'],
+  ] as const)('is held if %d of %d users always get the outcome %s', (harmed, users, outcome) => {
+    const others = trial(users - harmed, { ...TEN, from: harmed })
+    const groups = [trial(harmed, { ...TEN, outcome }), others, control(users, TEN)]
+    expect(final(groups)).toMatchObject({ kind: 'wait', until: DEADLINE })
+  })
+})
+
+test.each([
+  [MAX_HELD_REQUESTS - 200, DEADLINE],
+  [MAX_HELD_REQUESTS, TIMEOUT],
+])('after %d requests that read nothing, the last stage waits until %d', (requests, until) => {
+  const unread = { requests: requests / 200, fieldsRead: 0 }
+  expect(final([trial(100, unread), control(100, unread)])).toMatchObject({ kind: 'wait', until })
 })

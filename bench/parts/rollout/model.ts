@@ -74,7 +74,7 @@ class Member {
     this.#plan = plan
     this.#tally = new Tally(plan.fields.length)
     this.#limit = new FairRateLimit({ now: () => this.#now }, MAX_REPORTS_PER_SECOND)
-    this.step = { ...FIRST_SETTING, share: 0, stageStartedAt: 0, stepStartedAt: 0 }
+    this.step = { ...FIRST_SETTING, share: 0, stepStartedAt: 0 }
     this.steps.push(this.step)
   }
 
@@ -101,9 +101,8 @@ class Member {
       this.lookAt = decision.until
     } else if (decision.kind === 'step') {
       const { stage } = decision.setting
-      const stageStartedAt = stage === this.step.stage ? this.step.stageStartedAt : at
       const share = (this.#plan.stages[stage - 1] ?? 0) / 100
-      this.step = { ...decision.setting, share, stageStartedAt, stepStartedAt: at }
+      this.step = { ...decision.setting, share, stepStartedAt: at }
       this.steps.push(this.step)
       this.#tally = new Tally(this.#plan.fields.length)
       this.lookAt = at
@@ -122,14 +121,9 @@ function hash(user: number, salt: number): number {
   return ((x ^ (x >>> 15)) >>> 0) / 2 ** 32
 }
 
-export function simulate(
-  { fields, serve }: Change,
-  traffic: Traffic,
-  seed: number,
-  options: Partial<Plan> = {},
-): Run {
+export function simulate({ fields, serve }: Change, traffic: Traffic, seed: number): Run {
   const { stages, bakeMs, minUsers, durationMs: deadline } = DEFAULTS
-  const plan = { fields, stages, bakeMs, minUsers, deadline, ignore: [], ...options }
+  const plan = { fields, stages, bakeMs, minUsers, deadline, ignore: [] }
   const { perSecond, users, isolates, skew = 1, crawler = 0 } = traffic
   const random = new Prng(BigInt(seed), 'rollout')
   const [groupSalt, sampleSalt, idSalt] = [random.u32(), random.u32(), random.u32()]

@@ -57,6 +57,7 @@ export const CHANGES = {
   '429 on every request': harmful(1, { outcome: 'clientError' }),
   'redirects every request': harmful(1, { outcome: 'redirect' }),
   '8 s pages': harmful(1, { durationMs: 8000 }),
+  '8 s for one request in seven': harmful(1 / 7, { durationMs: 8000 }),
   'kills half, after the start report': harmful(0.5, { outcome: 'killed' }),
   'kills half, with the start report': harmful(0.5, { outcome: 'lost' }),
   'breaks a route with 1% of requests': {

@@ -22,8 +22,6 @@ interface Row {
   readonly target?: number
   /** For a slow row. `--long` runs ten times as many. */
   readonly runs?: number
-  /** In milliseconds, for a row in which every run would otherwise simulate a whole busy day. */
-  readonly deadline?: number
 }
 
 const MUST_NOT_PASS = [
@@ -49,7 +47,7 @@ const ROWS: readonly Row[] = [
       change: 'a field that nothing reads',
       traffic,
       target: 1,
-      ...(traffic === BUSY && { runs: 100, deadline: 1_000_000 }),
+      ...(traffic === BUSY && { runs: 100 }),
     },
     { change: 'harmless, 0.5% errors', traffic, target: 2 },
     {
@@ -61,6 +59,7 @@ const ROWS: readonly Row[] = [
       change: 'fails 20%, and one visitor always fails',
       traffic: { ...traffic, crawler: CRAWLER },
     },
+    { change: '8 s for one request in seven', traffic },
     { change: 'fails 2%', traffic },
     { change: 'repairs an outage', traffic, runs: 20 },
   ]),
@@ -77,14 +76,14 @@ export async function simulatedRollouts(
 ): Promise<BenchmarkResult> {
   const results: ReturnType<typeof summarize>[] = []
   for (const row of ROWS) {
-    const { change, traffic, deadline } = row
+    const { change, traffic } = row
     const runs: Run[] = []
     for (
       let seed = 0;
       seed < (row.runs === undefined ? RUNS : row.runs * (long ? 10 : 1));
       seed++
     ) {
-      runs.push(simulate(CHANGES[change], traffic, seed, deadline ? { deadline } : {}))
+      runs.push(simulate(CHANGES[change], traffic, seed))
       // Let a signal stop the benchmark.
       await setImmediate()
     }

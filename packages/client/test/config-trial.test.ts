@@ -58,13 +58,13 @@ describe('the groups', () => {
     publish(undefined, { control_one_in: 4 })
     const random = vi.spyOn(Math, 'random')
     const results = []
-    for (const draw of [0.25, 0.24]) {
+    for (const draw of [0.25, 0.24, 0.24]) {
       random.mockReturnValue(draw)
       results.push(await config.run(user, (value) => value.discount), await reports())
     }
     random.mockRestore()
     const report = { prefix: b64('shop/'), id: '7', step: 2, outcome: 'ANONYMOUS' }
-    expect(results).toEqual([10, [], 10, [report]])
+    expect(results).toEqual([10, [], 10, [report], 10, []])
   })
 })
 
@@ -163,16 +163,6 @@ describe('the cache', () => {
     expect(await reports()).toEqual([])
   })
 
-  test('the whole isolate drops a trial once any copy has its result', async () => {
-    const { client, publish, discount, network } = await setUp()
-    publish()
-    expect(await discount()).toBe(30)
-    const kvs = [{ key: b64('shop/.rollout/last'), value: b64('{"id":7}'), version: '1' }]
-    network.onRefresh = async (body) => ({ ...body, kvs })
-    await client().config(SHOP).get()
-    expect(await discount()).toBe(10)
-  })
-
   const change = { field: 'discount', value: b64('30') }
   test.each([
     { id: '0' },
@@ -220,7 +210,7 @@ describe('reports', () => {
       for (let i = 0; i < 7; i++) await client().config(SHOP).run(user, Boolean)
       counts.push((await ends()).length)
     }
-    expect([counts, await discount()]).toEqual([[5, 5, 5, 0, 0, 5], 30])
+    expect([counts, await discount()]).toEqual([[5, 1, 5, 0, 0, 5], 30])
   })
 
   test('one that hangs does not hold up the request', async () => {

@@ -147,7 +147,7 @@ export class RolloutCalls {
     }
   }
 
-  /** Returns null if there is no result. A restore or an older release can leave any value there. */
+  /** Returns null if there is no result. A restored file can have any value there. */
   #last(prefix: Uint8Array): Rollout | null {
     const job = this.#engine.store.read(rangeRequest({ key: resultKeyOf(prefix) }))
     const stored = job.step(Infinity, Infinity)?.kvs[0]

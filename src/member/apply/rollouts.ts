@@ -184,18 +184,15 @@ export class Rollouts {
     if (result !== Result.Ok) return result
     if (request.kind === 'startRollout') {
       const started = { id: index, start: request.body, user: principal.user, startedAt: time }
-      const times = { stageStartedAt: time, stepStartedAt: time }
-      this.#save({ ...started, step: 1, ...FIRST_SETTING, ...times })
+      this.#save({ ...started, step: 1, ...FIRST_SETTING, stepStartedAt: time })
       return result
     }
     const { prefix, action, stage, trialOneIn, controlOneIn, reason, figures } = request.step
     const rollout = this.find(prefix) as Running
     if (action === Action.CONTINUE) {
-      const { position } = rollout
       this.#save({
         ...RunningRollout.decode(rollout.row),
         ...{ step: rollout.step + 1, stage, trialOneIn, controlOneIn, stepStartedAt: time },
-        stageStartedAt: stage === position.stage ? position.stageStartedAt : time,
       })
       return result
     }
@@ -263,7 +260,7 @@ export class Rollouts {
   }
 }
 
-/** Returns a test for whether any of these writes, in any branch, puts, deletes or restores a key. */
+/** Returns a test for whether any branch of these writes puts, deletes or restores a key. */
 function coveredBy(writes: readonly (WriteRequest | RequestOp)[]): (key: Uint8Array) => boolean {
   const tests = writes.flatMap((op): ((key: Uint8Array) => boolean)[] => {
     if (op.kind === 'txn') return [coveredBy([...op.success, ...op.failure])]

@@ -82,7 +82,6 @@ export function decodeRunning(row: Uint8Array): Running {
     },
     position: {
       ...{ stage, trialOneIn, controlOneIn },
-      stageStartedAt: toNumber(wire.stageStartedAt),
       stepStartedAt: toNumber(wire.stepStartedAt),
     },
     percent: stages[stage - 1] ?? 0,

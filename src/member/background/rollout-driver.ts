@@ -1,6 +1,6 @@
 /**
- * Counts the reports that reach this member, and proposes what the verdict decides. Every voter runs
- * one. See docs/internals/rollouts.md.
+ * Counts the reports that reach this member, and proposes what the verdict decides. Every voter
+ * runs one. See docs/internals/rollouts.md.
  */
 import { ANONYMOUS_PRINCIPAL } from '../../auth/index.ts'
 import { userOwner } from '../../base/accounts.ts'

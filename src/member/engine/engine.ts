@@ -345,10 +345,6 @@ export class Engine {
     return this.applier.confChanges
   }
 
-  isKnown(id: MemberId): boolean {
-    return this.roster.isKnown(id)
-  }
-
   /**
    * Whether this member has applied everything that an earlier incarnation may have served. After a
    * restart, its log can contain entries that a client has seen but that are not yet known to be
@@ -380,11 +376,6 @@ export class Engine {
     const now = this.#ports.clock.now()
     this.leases.beforeAlarm(now)
     this.deadlines.fire(now)
-  }
-
-  /** The cluster's format if this version does not support it, and otherwise null. */
-  get unknownFormat(): number | null {
-    return this.format.unsupportedFormat
   }
 
   // ---- operations on all parts ----

@@ -178,7 +178,8 @@ export class PeerInbox {
       // Use the roster, because the channel's copy may predate the peer's last change.
       const peer = this.#host.roster.get(from)
       if (peer?.joining) this.#host.joining.onUninitialized(from, toU64(response.incarnation))
-      else if (peer !== undefined) this.#owner.onUninitializedPeer(peer, this.#host.isKnown(from))
+      else if (peer !== undefined)
+        this.#owner.onUninitializedPeer(peer, this.#host.roster.isKnown(from))
       return
     }
     if (response.rejection) {

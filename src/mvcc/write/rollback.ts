@@ -6,7 +6,7 @@
  *
  * A key that has a lease, now or at the earlier revision, belongs to the lease's holder and is
  * skipped. Deleting a held lock would admit a second holder, and restoring a released one would
- * block all waiters. The exception is the candidate of a rollout of release 0.2.0, which is deleted.
+ * block all waiters. The exception is the candidate of a 0.2.0 rollout, which is deleted.
  * The result of the last rollout is left as it is.
  */
 import { EMPTY, equalBytes } from '../../base/bytes.ts'

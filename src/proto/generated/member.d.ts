@@ -6917,9 +6917,6 @@ export namespace quorate {
             /** RunningRollout controlOneIn. */
             controlOneIn: number;
 
-            /** RunningRollout stageStartedAt. */
-            stageStartedAt: (number|Long);
-
             /** RunningRollout stepStartedAt. */
             stepStartedAt: (number|Long);
 
@@ -6970,9 +6967,6 @@ export namespace quorate {
 
                 /** RunningRollout controlOneIn */
                 controlOneIn?: (number|null);
-
-                /** RunningRollout stageStartedAt */
-                stageStartedAt?: (number|Long|null);
 
                 /** RunningRollout stepStartedAt */
                 stepStartedAt?: (number|Long|null);

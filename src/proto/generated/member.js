@@ -17934,7 +17934,6 @@ export const quorate = $root.quorate = (() => {
              * @property {number|null} [stage] RunningRollout stage
              * @property {number|null} [trialOneIn] RunningRollout trialOneIn
              * @property {number|null} [controlOneIn] RunningRollout controlOneIn
-             * @property {number|Long|null} [stageStartedAt] RunningRollout stageStartedAt
              * @property {number|Long|null} [stepStartedAt] RunningRollout stepStartedAt
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -18032,14 +18031,6 @@ export const quorate = $root.quorate = (() => {
             RunningRollout.prototype.controlOneIn = 0;
 
             /**
-             * RunningRollout stageStartedAt.
-             * @member {number|Long} stageStartedAt
-             * @memberof quorate.member.RunningRollout
-             * @instance
-             */
-            RunningRollout.prototype.stageStartedAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
              * RunningRollout stepStartedAt.
              * @member {number|Long} stepStartedAt
              * @memberof quorate.member.RunningRollout
@@ -18079,10 +18070,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.trialOneIn);
                 if (message.controlOneIn != null && $Object.hasOwnProperty.call(message, "controlOneIn") && message.controlOneIn !== 0)
                     writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.controlOneIn);
-                if (message.stageStartedAt != null && $Object.hasOwnProperty.call(message, "stageStartedAt") && (typeof message.stageStartedAt === "object" ? message.stageStartedAt.low || message.stageStartedAt.high : message.stageStartedAt !== 0))
-                    writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.stageStartedAt);
                 if (message.stepStartedAt != null && $Object.hasOwnProperty.call(message, "stepStartedAt") && (typeof message.stepStartedAt === "object" ? message.stepStartedAt.low || message.stepStartedAt.high : message.stepStartedAt !== 0))
-                    writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.stepStartedAt);
+                    writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.stepStartedAt);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18200,15 +18189,6 @@ export const quorate = $root.quorate = (() => {
                             continue;
                         }
                     case 9: {
-                            if (wireType !== 0)
-                                break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                                message.stageStartedAt = value;
-                            else
-                                delete message.stageStartedAt;
-                            continue;
-                        }
-                    case 10: {
                             if (wireType !== 0)
                                 break;
                             if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)

@@ -64,8 +64,9 @@ class Rollouts {
   private readonly states = new Map<number, string>()
   /** The changes whose rollouts have been acknowledged, oldest first. */
   private readonly started: { readonly name: string; readonly id: bigint }[] = []
-  /** The changes that no new request may get at all, and those that it may not get as a trial. */
+  /** The changes whose abort has settled. No new request may get them. */
   private gone: ReadonlySet<string> = new Set()
+  /** The changes that a settled write has followed. They may have been promoted before it. */
   private ended: ReadonlySet<string> = new Set()
   private changes = 0
   private isOperating = true
@@ -152,11 +153,9 @@ class Rollouts {
   private serve(config: Config<Values>): void {
     const request = async (): Promise<void> => {
       const { gone, ended } = this
-      await config.run(this.prng.int(2 ** 30), async ({ a = '', b = '', absent }, trial) => {
+      await config.run(this.prng.int(2 ** 30), ({ a = '', b = '', absent }, trial) => {
         if (a !== b || absent !== undefined) violated(`a request got both ${a} and ${b}`)
-        // A stale copy may still have a value that was promoted, but never a trial.
-        const isExcused = gone.has(a) && !trial.isTrial && (await config.snapshot()).stale
-        if ((gone.has(a) && !isExcused) || (trial.isTrial && ended.has(a)))
+        if (gone.has(a) || (trial.isTrial && ended.has(a)))
           violated(`a request got ${a} after its end had settled`)
         if (a.startsWith('bad') && !trial.isTrial) violated(`${a} was promoted`)
         if (a.startsWith('bad')) trial.fail()
@@ -205,7 +204,7 @@ class Rollouts {
     const earlier = this.started.map(({ name }) => name)
     const name = `direct ${this.changes++}`
     if (!(await this.attempt(config.set({ a: name, b: name }, { settle: true })))) return false
-    this.gone = new Set([...this.gone, ...earlier])
+    this.ended = new Set([...this.ended, ...earlier])
     return true
   }
 

@@ -192,7 +192,7 @@ class Stage {
     const voters = this.objects.nodes.filter((node) => node !== replica)
     await time.sleep(REST_MS)
     const links = voters.map(({ object }) => `${object}>${replica.object}`)
-    net.congest(links, limits.freshMs / 20, limits.freshMs)
+    net.congest(links, limits.freshMs / 100, limits.freshMs)
     const checked = this.requireFresh(replica)
     await time.sleep(10)
     this.cutOff(replica, [leader])

@@ -35,7 +35,7 @@ function describeGroup(group: RolloutGroup): string {
     `${share(group.error_ppm)} errors`,
     `${share(group.client_error_ppm)} 4xx`,
     `${share(group.redirect_ppm)} redirects`,
-    `typically ${group.latency_ms} ms`,
+    `${group.latency_ms} ms on average`,
   ].join(', ')
 }
 

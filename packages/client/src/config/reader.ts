@@ -154,7 +154,6 @@ export class ConfigReader<Output> {
     const { definition } = this.#target
     const hasCopy = revision > 0n
     const cluster = hasCopy ? this.#cache.content?.cluster : undefined
-    if (cluster) new Reporter(this.#target, cluster).noteEnd(entries)
     // A restored cluster reuses revisions and versions for other values.
     const known = this.#view?.cluster === cluster ? this.#view?.fields : undefined
     const keys = (hasCopy ? entries : this.#fallbacks).keys()

@@ -7,11 +7,9 @@ import { toBytes, toText } from '../base/keys.ts'
 import { stopwatch } from '../base/time.ts'
 import type { Input } from '../base/wire.ts'
 import { resets } from '../cache/cached.ts'
-import type { Values } from '../cache/snapshot.ts'
 import type { Rejection, ReportRolloutRequest } from '../generated/messages.ts'
 import { ReportRollout } from '../generated/rpcs.ts'
 import type { ConfigIssue } from './types.ts'
-import { parse, ROLLOUT_KEYS } from './values.ts'
 import type { ConfigTarget } from './writer.ts'
 
 /** How long an isolate samples no requests after a report has failed, in milliseconds. */
@@ -63,24 +61,23 @@ export class Reporter {
     this.#cluster = cluster
   }
 
-  /** Whether any reader in this isolate has seen the rollout end. */
+  /** Whether the response to any report of this isolate has said that the rollout has ended. */
   hasEnded(id: bigint): boolean {
     return endedRollouts.has(this.#keyOf(id))
   }
 
-  /** Remembers which rollout has ended last, if `entries` name one. */
-  noteEnd(entries: Values['entries']): void {
-    const last = entries.get(`${ROLLOUT_KEYS}last`)
-    const { id } = Object(last && parse('', last.value).value)
-    if (Number.isSafeInteger(id)) endedRollouts.add(this.#keyOf(id))
-  }
-
   /** Returns whether to report a request of a user who is in the sample. */
-  takeTurn(id: bigint, user: number | ''): boolean {
+  takeTurn(id: bigint, user: number): boolean {
     if (failedReports.has(this.#keyOf(id), PAUSE_MS)) return false
     for (let slot = 0; slot < USER_BURST; slot++)
       if (sampledUsers.add(this.#keyOf(id, `${user}/${slot}`), 1000 * USER_BURST)) return true
     return false
+  }
+
+  /** Reports that requests have no user ID, once for each step. */
+  reportAnonymous(id: bigint, step: number): void {
+    if (sampledUsers.add(this.#keyOf(id, `anonymous/${step}`)))
+      void this.send({ id, step, outcome: 'ANONYMOUS' })
   }
 
   /** Reports stored values that the app's validators reject, unless this isolate already has. */

@@ -46,8 +46,7 @@ export class Trials {
     const { id, step } = trial
     if (reporter.hasEnded(id)) return unchanged
     if (user === '') {
-      if (Math.random() * trial.control_one_in < 1 && reporter.takeTurn(id, ''))
-        void reporter.send({ id, step, outcome: 'ANONYMOUS' })
+      if (Math.random() * trial.control_one_in < 1) reporter.reportAnonymous(id, step)
       return unchanged
     }
 

@@ -59,7 +59,7 @@ const MEASURES: Readonly<Record<string, (group: GroupFigures) => string>> = {
   'Failed requests': ({ errorPpm }) => share(errorPpm),
   'Rejected requests (4xx)': ({ clientErrorPpm }) => share(clientErrorPpm),
   Redirects: ({ redirectPpm }) => share(redirectPpm),
-  'Typical response time': ({ latencyMs }) => `${latencyMs.toLocaleString('en')} ms`,
+  'Mean response time': ({ latencyMs }) => `${latencyMs.toLocaleString('en')} ms`,
 }
 
 /** Compares both groups. A group without users has no rates, because 0% would look healthy. */
