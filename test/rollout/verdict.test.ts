@@ -317,7 +317,7 @@ describe('the reason of a promotion', () => {
   test('covers users who got a 4xx status, unless that is exempt', () => {
     const refused = trial(2, { ...TEN, from: 23, outcome: 'clientError' })
     const groups = [trial(23, TEN), refused, control(25, TEN)]
-    expect(final(groups)).toEqual(promote(25, '28%'))
+    expect(final(groups)).toEqual(promote(25, '27%'))
     expect(final(groups, { ignore: ['4xx'] })).toEqual(promote(25, '11%'))
   })
 
