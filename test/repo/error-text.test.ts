@@ -115,6 +115,7 @@ const PACKAGE_EXCEPTIONS = [
   "message === null || message === 'costly'",
   "message === 'ready'",
   'message?.startsWith(`Rollout ',
+  '/^Rollout (promot|abort)ed/',
 ]
 
 test('the packages compare a message only in the listed places', () => {
