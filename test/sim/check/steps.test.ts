@@ -29,6 +29,7 @@ function newNode(id: bigint): { readonly node: SimNode; show(commit: number, rol
     disk.issued = ++disk.durable
     seen = {
       uninitialized: false,
+      rollouts: '',
       cluster: 1n,
       restoredFrom: null,
       id,

@@ -6,7 +6,7 @@
  * change is never stored, and members agree on the rollouts at each applied index. Once the faults
  * have ended, a good change is promoted and a bad one is aborted.
  */
-import type { Config, ConfigSchema } from '../../../packages/client/src/index.ts'
+import type { Config, ConfigPatch, ConfigSchema } from '../../../packages/client/src/index.ts'
 import { SetCacheLifetime } from '../../../packages/client/src/rpc.ts'
 import { regionPoint } from '../../../src/worker/routing/proximity.ts'
 import { type FaultCounts, violated } from '../../harness/faults.ts'
@@ -25,7 +25,7 @@ import type { RunOptions } from '../result.ts'
 import { App, requireClientError } from './app.ts'
 
 const REGIONS = ['wnam', 'weur', 'apac']
-const OPTIONS = { stages: [50], bakeSeconds: 1, minUsers: 3 }
+const OPTIONS = { stages: [50], minUsers: 3 }
 const FAULT_MS = 40_000
 const RECOVERY_TIMEOUT_MS = 600_000
 /** The mean time between two requests of one app, in milliseconds. */
@@ -70,6 +70,8 @@ class Rollouts {
   private ended: ReadonlySet<string> = new Set()
   private changes = 0
   private isOperating = true
+  /** Whether one app's responses arrive so late that its copy becomes stale. */
+  private isLate = false
 
   constructor(world: ObjectsWorld) {
     const { seed, loop, net, faults, limits } = world
@@ -101,9 +103,11 @@ class Rollouts {
       new Prng(world.seed, 'rollout chaos'),
     )
     for (const region of REGIONS) this.serve(this.app(region).config)
-    // Every other 8 seconds, this app's responses arrive too late, so its copy becomes stale.
-    const delayMs = () => (this.isOperating && world.loop.now % 16_000 > 8000 ? 10_000 : 0)
-    this.serve(this.app('weur', delayMs).config)
+    const late = this.app('weur', () => (this.isLate ? 20_000 : 0)).config
+    this.serve(late)
+    this.operate(8000, async () => {
+      this.isLate = !this.isLate
+    })
     this.operate(500, () => this.start(app, config, this.prng.pick(['good', 'bad'])))
     for (const meanMs of [this.prng.pick([1000, 20_000]), 20_000])
       this.operate(meanMs, () => this.end(app, config))
@@ -113,6 +117,7 @@ class Rollouts {
     await time.run(FAULT_MS)
     chaos.heal()
     this.isOperating = false
+    this.isLate = false
     // Let the operator's last calls finish.
     await this.eventually('a write did not settle', () => this.overwrite(config))
     await time.run(10_000)
@@ -126,6 +131,14 @@ class Rollouts {
         return rollout?.state === outcome
       })
     }
+    // The worst case: an app that is serving a trial misses its end, which changes no key.
+    await this.eventually('no rollout started', () => this.start(app, config, 'good', 600))
+    await this.eventually('no user got the trial', () =>
+      late.run(this.prng.int(2 ** 30), (_, { isTrial }) => isTrial),
+    )
+    this.isLate = true
+    await this.eventually('a delete did not settle', () => this.deleteAbsent(app, config))
+    await time.run(8000)
   }
 
   private app(region: string, responseDelayMs = () => 0): { app: App; config: Config<Values> } {
@@ -180,30 +193,40 @@ class Rollouts {
     })
   }
 
-  private async start({ module }: App, config: Config<Values>, kind: string): Promise<boolean> {
+  private async start(
+    { module }: App,
+    config: Config<Values>,
+    kind: string,
+    bakeSeconds = 1,
+  ): Promise<boolean> {
     const name = `${kind} ${this.changes++}`
     const patch = { a: name, b: name, absent: module.RESET } as const
-    const rollout = await this.attempt(config.rollout(patch, OPTIONS))
+    const rollout = await this.attempt(config.rollout(patch, { ...OPTIONS, bakeSeconds }))
     if (rollout !== null) this.started.push({ name, id: rollout.id })
     return rollout !== null
   }
 
-  private async end({ module }: App, config: Config<Values>): Promise<void> {
-    const earlier = this.started.map(({ name }) => name)
+  private async end(app: App, config: Config<Values>): Promise<void> {
     const last = this.started.at(-1)
     const way = this.prng.int(3)
     if (way === 0) await this.overwrite(config)
-    else if (way === 1) {
-      if (await this.attempt(config.set({ absent: module.RESET }, { settle: true })))
-        this.ended = new Set([...this.ended, ...earlier])
-    } else if (last && (await this.attempt(config.abortRollout(last.id, { settle: true }))))
+    else if (way === 1) await this.deleteAbsent(app, config)
+    else if (last && (await this.attempt(config.abortRollout(last.id, { settle: true }))))
       this.gone = new Set([...this.gone, last.name])
   }
 
-  private async overwrite(config: Config<Values>): Promise<boolean> {
-    const earlier = this.started.map(({ name }) => name)
+  private deleteAbsent({ module }: App, config: Config<Values>): Promise<boolean> {
+    return this.write(config, { absent: module.RESET })
+  }
+
+  private overwrite(config: Config<Values>): Promise<boolean> {
     const name = `direct ${this.changes++}`
-    if (!(await this.attempt(config.set({ a: name, b: name }, { settle: true })))) return false
+    return this.write(config, { a: name, b: name })
+  }
+
+  private async write(config: Config<Values>, patch: ConfigPatch<Values>): Promise<boolean> {
+    const earlier = this.started.map(({ name }) => name)
+    if (!(await this.attempt(config.set(patch, { settle: true })))) return false
     this.ended = new Set([...this.ended, ...earlier])
     return true
   }
