@@ -259,35 +259,52 @@ describe('the fields that a request reads', () => {
     ['fields', defineConfig('shop/', { fields, fallback: {} })],
     ['a record', PLANS],
   ])('of %s', (_, definition) => {
-    test.each(COPIES)('%s counts in both groups', async (_, read, bits) => {
-      const { q, publish, ends } = await setUp()
-      await q.put('shop/sale', 'true')
-      await q.put('shop/other', '1')
-      publish({ discount: 30, sale: undefined, banner: 'Hi' })
-      const config = q.config(definition as typeof PLANS)
-      const results = [await config.run(CY, (v) => read(v)), await config.run(BOB, (v) => read(v))]
-      expect(results).toEqual([
-        read({ discount: 30, other: 1, banner: 'Hi' }),
-        read(await config.get()),
-      ])
-      expect((await ends()).map(({ fields_read }) => fields_read)).toEqual([bits, bits])
-    })
+    test.each(COPIES)(
+      '%s counts, and in the control group the field that it lacks',
+      async (_, read, bits) => {
+        const { q, publish, ends } = await setUp()
+        await q.put('shop/sale', 'true')
+        await q.put('shop/other', '1')
+        publish({ discount: 30, sale: undefined, banner: 'Hi' })
+        const config = q.config(definition as typeof PLANS)
+        const results = [
+          await config.run(CY, (v) => read(v)),
+          await config.run(BOB, (v) => read(v)),
+        ]
+        expect(results).toEqual([
+          read({ discount: 30, other: 1, banner: 'Hi' }),
+          read(await config.get()),
+        ])
+        expect((await ends()).map(({ fields_read }) => fields_read)).toEqual([bits, bits | 4])
+      },
+    )
   })
 
-  test('the value is frozen, and an absent entry stays absent', async () => {
+  const inspect: Read = (value) => [
+    ...[Object.isFrozen(value), 'banner' in value, Object.hasOwn(value, 'banner')],
+    ...[Object.keys(value), String(value)],
+  ]
+
+  test.each([SHOP, PLANS])('the control group gets a plain object (%#)', async (definition) => {
     const { q, publish } = await setUp()
-    publish({ added: 1 })
-    const describe: Read = (value) => [
-      ...[Object.isFrozen(value), 'added' in value, Object.hasOwn(value, 'added')],
-      ...[Object.keys(value), String(value)],
-    ]
-    expect(await q.config(PLANS).run(BOB, describe)).toEqual(describe(await q.config(PLANS).get()))
+    publish({ banner: 'Hi' })
+    const config = q.config(definition as typeof PLANS)
+    expect(await config.run(BOB, inspect)).toEqual(inspect(await config.get()))
+    expect(await config.run(BOB, (v) => Object.getPrototypeOf(v) === Object.prototype)).toBe(true)
+  })
+
+  test('an entry that the trial deletes is absent', async () => {
+    const { q, publish } = await setUp()
+    const before = inspect(await q.config(PLANS).get())
+    await q.put('shop/banner', '1')
+    publish({ banner: undefined })
+    expect(await q.config(PLANS).run(CY, inspect)).toEqual(before)
   })
 
   test('separate reads of all present fields are not a copy', async () => {
     const { config, publish, ends } = await setUp()
-    publish({ banner: 'Hi' })
-    await config.run(BOB, async (value) => [await value.discount, value.sale])
+    publish({ banner: undefined })
+    await config.run(CY, async (value) => [await value.discount, value.sale])
     expect(await ends()).toMatchObject([{ fields_read: 0 }])
   })
 

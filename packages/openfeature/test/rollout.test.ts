@@ -24,5 +24,6 @@ test.each([
   const evaluate = () => OpenFeature.getClient().getNumberValue(key, -1)
   expect(await evaluate()).toBe(values[1])
   expect([await config.run(CY, evaluate), await config.run(BOB, evaluate)]).toEqual(values)
-  expect((await ends()).map(({ fields_read }) => fields_read)).toEqual([bits, bits])
+  // The control group lacks the added flag, so it always counts as having read it.
+  expect((await ends()).map(({ fields_read }) => fields_read)).toEqual([bits, bits | 2])
 })

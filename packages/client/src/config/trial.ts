@@ -65,8 +65,15 @@ export class Trials {
     if (hashFor('sample') * oneIn >= 2 ** 32 || !reporter.takeTurn(id, report.user))
       return { snapshot, isTrial }
 
-    const { bits } = candidate
+    const bits = new Map(candidate.bits)
     let fields_read = rejections.reduce((all, { field }) => all | (bits.get(field) ?? 0), 0)
+    // An app can tell if an absent field is watched. Only the trial may take that risk, because
+    // nothing would abort a rollout that broke the control group.
+    for (const [field, bit] of isTrial ? [] : bits) {
+      if (Object.hasOwn(snapshot.value as object, field)) continue
+      bits.delete(field)
+      fields_read |= bit
+    }
     const value = trackReads(snapshot.value as never, bits, !!definition.entries, (read) => {
       fields_read |= read
     })
