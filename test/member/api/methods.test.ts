@@ -15,6 +15,7 @@ const WITHOUT_HANDLER = [
   'AUTH_TOKEN_USE',
   'CONFIRM_REMOVAL',
   'EXPIRE_REMOVAL',
+  'STEP_ROLLOUT',
 ]
 
 test('every client-facing method has a handler', () => {

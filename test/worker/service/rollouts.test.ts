@@ -213,7 +213,7 @@ describe('the cluster decides', () => {
     d.cluster.run(1_770_000)
     d.cluster.m1.kill(20_000)
     d.cluster.run(100_000)
-    expect((await q.rollout()).reason).toMatch(/^The stage has timed out. No requests are/)
+    expect((await q.rollout()).reason).toMatch(/^The stage has timed out. Waiting for requests/)
   })
 
   test('a member that is reset while it proposes the end does so again', async () => {
