@@ -393,3 +393,17 @@ describe('rejections', () => {
     expect(await reports()).toMatchObject([{ rejections: [{ field: 'discount' }] }])
   })
 })
+
+test('the candidate key of release 0.2.0 is ignored', async () => {
+  const { network, discount, reports } = await setUp()
+  const candidate = {
+    ...{ set: { discount: 30 }, reset: [], stages: [0, 99], stage: 1, rate: 1 },
+    base: { revision: '99', fields: 1 },
+  }
+  const kvs = [
+    { key: b64('shop/.rollout/candidate'), value: b64(JSON.stringify(candidate)), lease: '1' },
+    { key: b64('shop/discount'), value: b64('10') },
+  ]
+  network.onRefresh = async (body) => ({ ...body, kvs })
+  expect([await discount(CY), await discount(BOB), await reports()]).toEqual([10, 10, []])
+})
