@@ -105,6 +105,8 @@ export class Isolate {
     exports.setLimits(world.limits)
     this.edge = exports.edge
     this.env = {
+      // Otherwise a caller without a location would make the edge use the real network.
+      QUORATE_TRACE_URL: '',
       ...world.env,
       MEMBERS: {
         idFromName: (name: string) => name,
