@@ -98,11 +98,11 @@ export class RolloutCalls {
       this.#requireReader(call, prefix)
       const rollout = rollouts.find(prefix, Number(id))
       const user = access.userName(call)
-      const missing = promote && rollout && rolloutDriver.hasReports(rollout)
+      const showsStatus = promote && rollout && rolloutDriver.hasReports(rollout)
       const reason = [
         `${promote ? 'Promoted' : 'Aborted'} by ${user || 'hand'}`,
         message ? `: ${message.replace(/\.$/, '')}.` : '.',
-        missing ? ` Its state was: ${rolloutDriver.status(rollout).reason}` : '',
+        showsStatus ? ` Its state was: ${rolloutDriver.status(rollout).reason}` : '',
       ].join('')
       const step = { action: promote ? Action.PROMOTE : Action.ABORT, reason }
       const entry = rollout

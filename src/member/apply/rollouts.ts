@@ -43,7 +43,7 @@ import {
 const { RolloutStep, RunningRollout } = quorate.member
 const { Action } = RolloutStep
 
-const NO_WRITE: TxnRequest = { kind: 'txn', compare: [], success: [], failure: [] }
+export const NO_WRITE: TxnRequest = { kind: 'txn', compare: [], success: [], failure: [] }
 
 /** The end of a rollout by an entry of its own. */
 export interface End {
@@ -132,9 +132,9 @@ export class Rollouts {
   #checkStart(start: Start, principal: Principal): Result | AuthResult {
     const { store } = this.#host
     const { prefix, changes, guarded } = start
-    // As in a transaction, a compare reveals a key's revision.
     const promotion = promotionOf(start)
     const keys = changes.map(({ field }) => keyOf(prefix, field))
+    // A guard needs read permission, because it reveals a key's revision.
     const denial = [
       permitsRequest(store, principal, promotion),
       ...(guarded ? keys : []).map((key) => store.auth.checkRange(principal, key, EMPTY, 'read')),
@@ -158,7 +158,7 @@ export class Rollouts {
       return Result.RolloutNotRunning
     const isPromotion = step.action === Action.PROMOTE
     if (step.step === 0) {
-      // Whoever may write one of the fields could also end the rollout by writing it.
+      // An abort needs write permission for only one field, because writing it would abort too.
       const results = rollout.keys.map((key) =>
         store.auth.checkRange(principal, key, EMPTY, 'write'),
       )

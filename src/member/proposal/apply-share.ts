@@ -28,6 +28,7 @@ import {
 } from '../../mvcc/index.ts'
 import type { Owner, Ports, Reservation } from '../../ports.ts'
 import type { LogIndex, RequestId } from '../../types.ts'
+import { NO_WRITE } from '../apply/rollouts.ts'
 import { decodeEntry, isRolloutRequest, isStateRequest } from '../storage/log-entry.ts'
 import type { Jobs } from '../turn/jobs.ts'
 import type { ProposedEntry } from './pending-writes.ts'
@@ -38,8 +39,6 @@ const WAITING_BYTES = 512
 const ABANDONED_TICKS = 2 * REPROPOSE_TICKS
 /** Expiries and rollout steps have their own account, and do not wait for anonymous callers. */
 const EXPIRY_OWNER: Owner = { ...MEMBERS_OWNER, principal: 'expiry' }
-/** The entries of a rollout are bounded, so they count as small writes. */
-const NO_WRITE = { kind: 'txn', compare: [], success: [], failure: [] } as const
 
 export interface ApplyShareHost {
   readonly identity: { readonly clusterName: string }
@@ -142,6 +141,7 @@ export class ApplyShare {
     if (isRolloutRequest(request)) {
       const isOwn = request.kind === 'stepRollout' && request.step.step > 0
       const owner = isOwn ? EXPIRY_OWNER : this.#ownerOf(principal?.user ?? '')
+      // The entries of a rollout are bounded, so they count as small writes.
       return { id, owner, shape: shapeOf(NO_WRITE) }
     }
     if (isStateRequest(request)) return null

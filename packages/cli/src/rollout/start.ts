@@ -52,7 +52,7 @@ export function addRolloutOptions(command: Command): Command {
   command.optionsGroup('Rollout options:')
   command.option('--rollout', 'try the change on some users first, and undo it if it harms them')
   for (const each of options) command.addOption(each)
-  // Whoever forgets --rollout must not give the change to everyone.
+  // Without this check, a forgotten --rollout would apply the change to all users at once.
   return command.hook('preAction', () => {
     const stray = options.find((each) => command.getOptionValue(each.attributeName()) !== undefined)
     if (stray && !command.opts().rollout) throw usageError(`${stray.long} requires --rollout`)
