@@ -12,6 +12,7 @@ const GENERATORS = {
   'the folders named "generated"': 'node scripts/proto.ts',
   'docs/openapi.json and docs/reference/http.md': `node scripts/openapi/main.ts ${values.record ? '--record' : ''}`,
   'docs/reference/limits.md': 'node scripts/limits.ts',
+  'the list of pages in README.md': 'node scripts/readme.ts',
   'docs/reference/cli.md': 'node --conditions=@quorate/source packages/cli/scripts/docs.ts',
   'docs/reference/client-api.md':
     'npm run -s build -w @quorate/client && node packages/client/scripts/api.ts',

@@ -28,6 +28,7 @@ export const PARTS = {
   unused: shell(KNIP, `${KNIP} --production`),
   generated: shell(
     'node scripts/proto.ts --check',
+    'node scripts/readme.ts --check',
     'node --conditions=@quorate/source packages/cli/scripts/docs.ts --check',
   ),
   site: shell('npm ci --prefix site', 'npm run --prefix site build'),

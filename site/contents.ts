@@ -1,40 +1,60 @@
-/** The site's sidebar, in reading order. Paths are relative to the repository root. */
+/**
+ * The pages, grouped by job and in reading order, for the site's sidebar and the README's list. Paths
+ * are relative to the repository root. After a change, run `npm run generate`.
+ */
 export const CONTENTS: readonly { readonly title: string; readonly pages: readonly string[] }[] = [
   {
-    title: 'Getting started',
+    title: 'Get started',
     pages: [
       'docs/getting-started/tutorial.md',
-      'docs/getting-started/quickstart.md',
+      'docs/getting-started/installation.md',
       'docs/getting-started/workers.md',
+      'docs/guides/frameworks.md',
       'docs/getting-started/concepts.md',
       'docs/getting-started/comparison.md',
     ],
   },
   {
-    title: 'Guides',
+    title: 'Configure an app',
     pages: [
       'docs/guides/configuration.md',
-      'docs/guides/frameworks.md',
-      'docs/guides/rollouts.md',
       'docs/guides/feature-flags.md',
-      'docs/guides/locks.md',
-      'docs/guides/leader-election.md',
-      'docs/guides/service-discovery.md',
-      'docs/guides/testing.md',
-      'docs/guides/local-development.md',
+      'docs/guides/rollouts.md',
       'docs/guides/dashboard.md',
+    ],
+  },
+  {
+    title: 'Develop and test',
+    pages: ['docs/guides/local-development.md', 'docs/guides/testing.md', 'examples/README.md'],
+  },
+  {
+    title: 'Deploy',
+    pages: [
       'docs/guides/deploying.md',
       'docs/guides/environments.md',
+      'docs/guides/security.md',
       'docs/guides/production.md',
       'docs/guides/self-hosting.md',
-      'docs/guides/kubernetes.md',
-      'docs/guides/security.md',
+    ],
+  },
+  {
+    title: 'Operate',
+    pages: [
       'docs/guides/operations.md',
       'docs/guides/backup.md',
       'docs/guides/upgrading.md',
       'docs/guides/troubleshooting.md',
+    ],
+  },
+  {
+    title: 'Store and coordinate',
+    pages: [
+      'docs/guides/key-value.md',
+      'docs/guides/locks.md',
+      'docs/guides/leader-election.md',
+      'docs/guides/service-discovery.md',
       'docs/guides/etcd-clients.md',
-      'examples/README.md',
+      'docs/guides/kubernetes.md',
     ],
   },
   {

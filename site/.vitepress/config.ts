@@ -64,10 +64,10 @@ export default defineConfig({
     outline: [2, 3],
     nav: [
       { text: 'Overview', link: '/overview' },
-      ...CONTENTS.map(({ title, pages: [first = ''] }) => ({
-        text: title,
-        link: `/${routeOf(first)}`,
-      })),
+      { text: 'Tutorial', link: '/docs/getting-started/tutorial' },
+      { text: 'Guides', link: '/docs/guides/configuration' },
+      { text: 'Reference', link: '/docs/reference/client' },
+      { text: 'Internals', link: '/docs/internals/architecture' },
     ],
     sidebar: CONTENTS.map(({ title, pages }) => ({
       text: title,

@@ -66,7 +66,7 @@ test.concurrent('the documented commands work as described', async ({ onTestFini
   const localized = (code: string) => SHELL + code.replaceAll('127.0.0.1:2379', host)
 
   const blocks = [
-    'getting-started/quickstart.md',
+    'guides/key-value.md',
     'reference/http.md',
     'guides/operations.md',
     'guides/backup.md',
@@ -86,7 +86,7 @@ test.concurrent('the documented commands work as described', async ({ onTestFini
   let text = ''
   for (const code of commands.filter((command) => !streaming.includes(command)))
     text += `${await bash(localized(code), options)}\n`
-  expect(text).toContain('flags/dark\ntrue\n')
+  expect(text).toContain('greeting\nhello\n')
   expect(text).toContain('"value":"YmFy"')
   expect(text).toContain('Restored cluster restored at revision')
   expect(text).toContain('-18\n+19\n')

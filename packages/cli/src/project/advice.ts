@@ -12,7 +12,7 @@ export function nextSteps(dir: string, isEmbedded: boolean): string {
   const missing = ['quorate', '@quorate/client'].filter((name) => !find(name))
   const kit = find('@sveltejs/kit/package.json')
   const isKit2 = kit !== undefined && /"version":\s*"2\./.test(readFileSync(kit, 'utf8'))
-  const install = `Install ${missing.join(' and ')} (see docs/getting-started/quickstart.md).\n\n`
+  const install = `Install ${missing.join(' and ')} (see docs/getting-started/installation.md).\n\n`
   return (missing.length > 0 ? install : '') + (isEmbedded ? EMBEDDED : service(dir, isKit2))
 }
 
