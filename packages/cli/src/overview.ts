@@ -3,23 +3,23 @@ import { Help } from 'commander'
 
 const COLUMNS = 80
 
-/** The commands that get a line of their own, by heading. All others are listed by name only. */
+/** The groups whose commands get a line each. Other commands are listed by name only. */
 const FEATURED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  'Getting started:': {
+  'Configuration:': {
+    'config get': 'Show a configuration, or list them',
+    'config set': 'Change fields, or try them on a few users with --rollout',
+    'config rollout': 'Show how a rollout is going, or how it ended',
+    'config history': 'Show who changed what, and why',
+    'config rollback': 'Restore earlier values',
+    'config publish': 'Make the cluster enforce the schemas in quorate.config.ts',
+  },
+  'Set up and deploy:': {
     create: 'Create an app from a template',
-    dev: 'Run a local cluster',
     init: 'Add Quorate to the Worker in this directory',
+    dev: 'Run a local cluster',
     deploy: 'Deploy Quorate to your Cloudflare account',
     login: 'Save the URL and password of a deployment as a profile',
     doctor: 'Check your project and cluster for problems',
-  },
-  'Common commands:': {
-    config: 'Read or change typed configuration',
-    put: 'Set the value of a key',
-    get: 'Read a key or a range of keys',
-    del: 'Delete a key or a range of keys',
-    ls: 'List keys as a tree',
-    watch: 'Stream changes to keys',
   },
 }
 
@@ -29,15 +29,14 @@ export function overview(
   groups: readonly (readonly [heading: string, names: readonly string[]])[],
 ): string {
   const sections = Object.entries(FEATURED).map(([heading, commands]) => {
-    const rows = Object.entries(commands).map(([name, text]) => `  ${name.padEnd(9)}${text}`)
+    const rows = Object.entries(commands).map(([name, text]) => `  ${name.padEnd(17)}${text}`)
     return [heading, ...rows].join('\n')
   })
-  const featured = new Set(Object.values(FEATURED).flatMap(Object.keys))
-  const indent = Math.max(...groups.map(([heading]) => heading.length)) + 4
-  const others = groups.flatMap(([heading, names]) => {
-    const list = names.filter((name) => !featured.has(name)).join(', ')
-    const lines = new Help().boxWrap(list, COLUMNS - indent).split('\n')
-    return list === '' ? [] : `  ${heading}`.padEnd(indent) + lines.join(`\n${' '.repeat(indent)}`)
+  const rest = groups.filter(([heading]) => !(heading in FEATURED))
+  const indent = Math.max(...rest.map(([heading]) => heading.length)) + 4
+  const others = rest.map(([heading, names]) => {
+    const lines = new Help().boxWrap(names.join(', '), COLUMNS - indent).split('\n')
+    return `  ${heading}`.padEnd(indent) + lines.join(`\n${' '.repeat(indent)}`)
   })
   return `Usage: quorate <command> [options]
 

@@ -23,18 +23,18 @@ type Load = () => Promise<{ register(program: Command, loadAll: () => Promise<Co
 
 /** The commands, grouped by their heading in the help. */
 const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
-  'Getting started:': {
+  'Configuration:': {
+    config: () => import('./commands/config.ts'),
+  },
+  'Set up and deploy:': {
     create: () => import('./commands/create.ts'),
-    dev: () => import('./commands/dev.ts'),
-    fault: () => import('./commands/fault.ts'),
     init: () => import('./commands/init.ts'),
+    dev: () => import('./commands/dev.ts'),
     deploy: () => import('./commands/deploy.ts'),
     login: () => import('./commands/login.ts'),
     doctor: () => import('./commands/doctor.ts'),
-    verify: () => import('./commands/verify.ts'),
   },
   'Keys and values:': {
-    config: () => import('./commands/config.ts'),
     get: () => import('./commands/get.ts'),
     put: () => import('./commands/put.ts'),
     del: () => import('./commands/del.ts'),
@@ -66,6 +66,8 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
     defrag: () => import('./commands/defrag.ts'),
     'cache-lifetime': () => import('./commands/cache-lifetime.ts'),
     upgrade: () => import('./commands/upgrade.ts'),
+    verify: () => import('./commands/verify.ts'),
+    fault: () => import('./commands/fault.ts'),
     etcd: () => import('./commands/etcd.ts'),
   },
   'Backup and migration:': {
@@ -93,6 +95,9 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
 const GROUPS = Object.entries(COMMANDS).map(
   ([heading, group]) => [heading, Object.keys(group)] as const,
 )
+
+const DESCRIPTION = `Quorate is consistent configuration for Cloudflare Workers, built so that an
+outage, a typo or a bad change does not take your app down.`
 
 const FULL_HELP_FOOTER = `
 You can also set global options with environment variables, such as
@@ -127,7 +132,7 @@ export async function run(argv: readonly string[]): Promise<void> {
  */
 export async function programWith(name?: string): Promise<Command> {
   const program = addGlobals(new Command('quorate'))
-    .description('Run, deploy and query Quorate, an etcd-compatible key-value store.')
+    .description(DESCRIPTION)
     .version(manifest.version, '--version', 'print the CLI version')
     .addHelpCommand(
       new Command('help')

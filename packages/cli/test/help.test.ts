@@ -1,4 +1,5 @@
 /** The top-level help: a one-screen overview by default, and everything with `--all`. */
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { programWith } from '../src/program.ts'
 import { quorate } from './run.ts'
@@ -7,25 +8,39 @@ const program = await programWith()
 const names = program.commands.map((command) => command.name())
 
 test.each([[['--help']], [['-h']], [['help']], [[]]])(
-  'quorate %j fits on one screen and starts with create, dev, init and deploy',
+  'quorate %j fits on one screen and starts with configuration',
   async (args) => {
     const { out, code } = await quorate(args)
     const lines = out.trimEnd().split('\n')
     expect(code).toBe(0)
     expect(lines.length).toBeLessThanOrEqual(40)
     expect(lines.filter((line) => line.length > 80)).toEqual([])
-    expect(out.match(/(?<=^ {2})\S+/gm)?.slice(0, 4)).toEqual(['create', 'dev', 'init', 'deploy'])
+    const headings = out.match(/(?<=^ *)[A-Z][a-z ]+:/gm) ?? []
+    expect(headings.slice(0, 2)).toEqual(['Usage:', 'Configuration:'])
+    expect(headings).toEqual([...new Set(headings)])
     expect(out).toContain('quorate help --all')
   },
 )
 
 test('the overview names every command, and only commands and options that exist', async () => {
   const { out } = await quorate(['--help'])
-  const section = out.slice(out.indexOf('Getting started:'), out.indexOf('Common options:'))
-  const listed = section.match(/(?<=^ {2}|: {2,}|, |^ {3,})[a-z][a-z-]*/gm)
-  expect(listed?.toSorted()).toEqual(names.toSorted())
+  const section = out.slice(out.indexOf('Configuration:'), out.indexOf('Common options:'))
+  const withoutDescriptions = section.replace(/(?<=[a-z]) {2,}[A-Z].*/g, '')
+  const listed = withoutDescriptions.match(/(?<=^ {2}|: {2,}|, |^ {3,})[a-z][a-z-]*/gm)
+  expect([...new Set(listed)].toSorted()).toEqual(names.toSorted())
+  const config = program.commands.find((command) => command.name() === 'config')
+  expect(config?.commands.map((command) => command.name())).toEqual(
+    expect.arrayContaining(out.match(/(?<=^ {2}config )\w+/gm) ?? ['none']),
+  )
   const flags = program.options.map((option) => option.flags)
   expect(flags).toEqual(expect.arrayContaining(out.match(/(?<=^ {2})-.*?(?= {2})/gm) ?? ['none']))
+})
+
+test('the overview describes Quorate in the words of the README', async () => {
+  const readme = readFileSync(new URL('../../../README.md', import.meta.url), 'utf8')
+  const [, description = ''] = (await quorate(['--help'])).out.split('\n\n')
+  const start = `# Quorate ${description}`.replace(/\s+/g, ' ')
+  expect(readme.replace(/\s+/g, ' ').slice(0, start.length)).toBe(start)
 })
 
 test.each(['help --all', '--help --all'])(
