@@ -1,3 +1,4 @@
+export * from './result.ts'
 export { FIRST_SETTING } from './sampling.ts'
 export { Tally } from './tally.ts'
 export * from './types.ts'

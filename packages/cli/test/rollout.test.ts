@@ -298,6 +298,16 @@ test.each([
   expect(await push(values)).toMatchObject(result(1, 'whose rollout was aborted'))
 })
 
+test('a push stores a long value whose end was fixed after an abort', async () => {
+  const { q, push, end } = await setUp()
+  await q.put('_quorate/schemas/shop/', '{"additionalProperties":true}')
+  const text = 'long '.repeat(20)
+  await push({ a: 1, b: 1, text: `${text}tpyo` }, '--rollout --detach')
+  await end(false)
+  await push({ a: 1, b: 1, text: `${text}typo` })
+  expect((await q.get('shop/text'))?.json()).toBe(`${text}typo`)
+})
+
 test('a push does not roll out over a change that overtakes it', async () => {
   const { q, push, before, state } = await setUp()
   before('rollout/start', () => q.put('shop/a', '0'))

@@ -11,15 +11,21 @@ test.each(['', 'null', '[]', '{"state":"running"}', '['.repeat(50_000)])(
   (json) => expect(parse(json)).toBeUndefined(),
 )
 
-test('does not take a similar key for a result', () => {
-  expect(parse('{"state":"aborted"}', 'shop/my.rollout/last')).toBeUndefined()
+const RESULT = {
+  ...{ id: 1, state: 'aborted', fields: ['sale'], hashes: ['0'], summary: '', user: '' },
+  ...{ message: '', reason: '', percent: 1, stages: [1], startedAt: 0, deadline: 0 },
+}
+
+test('finds a result only in its own key', () => {
+  expect(parse(JSON.stringify(RESULT))).toEqual({ ...RESULT, prefix: 'shop/' })
+  expect(parse(JSON.stringify(RESULT), 'shop/my.rollout/last')).toBeUndefined()
 })
 
-test('drops the properties that have another type', () => {
-  const json = '{"state":"aborted","reason":{"type":"img"},"percent":"9","trial":{"users":1e99}}'
-  const figures = { users: 0, errorPpm: 0, clientErrorPpm: 0, redirectPpm: 0, latencyMs: 0 }
-  expect(parse(json)).toEqual({
-    ...{ prefix: 'shop/', state: 'aborted', summary: '', user: '', message: '', reason: '' },
-    ...{ percent: 0, trial: figures, control: figures },
-  })
-})
+test.each([
+  { reason: { type: 'img' } },
+  { percent: '9' },
+  { trial: { users: 1e99 } },
+  { fields: [1] },
+])('ignores a result with %j', (wrong) =>
+  expect(parse(JSON.stringify({ ...RESULT, ...wrong }))).toBeUndefined(),
+)

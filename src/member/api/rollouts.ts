@@ -1,6 +1,6 @@
 /** Handles the calls of guarded rollouts. See docs/internals/rollouts.md. */
 import { ANONYMOUS_PRINCIPAL, AuthResult, type Principal } from '../../auth/index.ts'
-import { EMPTY, textOf } from '../../base/bytes.ts'
+import { EMPTY } from '../../base/bytes.ts'
 import { FairRateLimit } from '../../base/fair-rate-limit.ts'
 import { assertNever } from '../../base/invariant.ts'
 import { Errors } from '../../errors.ts'
@@ -11,16 +11,10 @@ import { MAX_REPORTS_PER_SECOND, MAX_ROLLOUT_BYTES, MAX_ROLLOUT_FIELDS } from '.
 import { rangeRequest } from '../../mvcc/index.ts'
 import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
-import type { Outcome } from '../../rollout/index.ts'
+import { type Outcome, parseResult } from '../../rollout/index.ts'
 import { throwIfDenied } from '../access/access.ts'
 import { prefixEnd, startsWith } from '../access/schema-listing.ts'
-import {
-  keyOf,
-  type RolloutResult,
-  type Running,
-  resultKeyOf,
-  summaryOf,
-} from '../apply/running-rollout.ts'
+import { keyOf, type Running, resultKeyOf, summaryOf } from '../apply/running-rollout.ts'
 import type { Engine } from '../engine/engine.ts'
 import { type Reply, replyOnError } from '../turn/reply.ts'
 import type { IncomingCall as Call } from './call-meter.ts'
@@ -46,14 +40,6 @@ const STATES = ['running', 'promoted', 'aborted']
 const REJECTION_COST = 4
 
 type Rollout = Messages['Rollout']
-
-/** Throws if a number is not a safe integer. The encoder would never finish writing Infinity. */
-function parseResult(json: string): RolloutResult {
-  return JSON.parse(json, (_, value: unknown) => {
-    if (typeof value === 'number' && !Number.isSafeInteger(value)) throw new RangeError()
-    return value
-  })
-}
 
 export class RolloutCalls {
   readonly #engine: Engine
@@ -152,20 +138,12 @@ export class RolloutCalls {
     const job = this.#engine.store.read(rangeRequest({ key: resultKeyOf(prefix) }))
     const stored = job.step(Infinity, Infinity)?.kvs[0]
     if (stored === undefined || stored.value.length > 2 * MAX_ROLLOUT_BYTES) return null
-    try {
-      const { state, fields, ...rest } = parseResult(textOf(stored.value))
-      if (STATES.indexOf(state) < 1 || fields.length > MAX_ROLLOUT_FIELDS) return null
-      const changes = fields.map((field) => ({ field }))
-      const rollout = {
-        ...rest,
-        state: STATES.indexOf(state),
-        changes,
-        revision: stored.modRevision,
-      }
-      return decode('Rollout', encode('Rollout', rollout))
-    } catch {
-      return null
-    }
+    const result = parseResult(stored.value)
+    if (result === undefined || result.fields.length > MAX_ROLLOUT_FIELDS) return null
+    const changes = result.fields.map((field) => ({ field }))
+    const state = STATES.indexOf(result.state)
+    const rollout = { ...result, state, changes, revision: stored.modRevision }
+    return decode('Rollout', encode('Rollout', rollout))
   }
 
   #report(call: Call, body: Uint8Array): Uint8Array {

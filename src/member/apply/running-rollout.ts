@@ -14,11 +14,17 @@ import {
 } from '../../mvcc/index.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
-import type { Plan, Position, Signal } from '../../rollout/index.ts'
+import {
+  type Plan,
+  type Position,
+  RESULT_KEY,
+  type RolloutResult,
+  type Signal,
+  valueHash,
+} from '../../rollout/index.ts'
 import { NO_LEASE } from '../../types.ts'
 
 export type Start = Messages['StartRolloutRequest']
-export type Groups = Pick<Messages['Rollout'], 'trial' | 'control'>
 
 /** Immutable. Each step replaces it. */
 export interface Running {
@@ -38,21 +44,6 @@ export interface Running {
   readonly keys: readonly Uint8Array[]
 }
 
-/** What `<prefix>.rollout/last` holds, as JSON. */
-export interface RolloutResult extends Groups {
-  readonly id: number
-  readonly state: 'promoted' | 'aborted'
-  readonly fields: readonly string[]
-  readonly summary: string
-  readonly user: string
-  readonly message: string
-  readonly reason: string
-  readonly percent: number
-  readonly stages: readonly number[]
-  readonly startedAt: number
-  readonly deadline: number
-}
-
 /** How many bytes of each value a summary shows. */
 const SUMMARY_VALUE_BYTES = 60
 
@@ -63,7 +54,7 @@ export function keyOf(prefix: Uint8Array, name: string): Uint8Array {
 }
 
 export function resultKeyOf(prefix: Uint8Array): Uint8Array {
-  return keyOf(prefix, '.rollout/last')
+  return keyOf(prefix, RESULT_KEY)
 }
 
 export function decodeRunning(row: Uint8Array): Running {
@@ -131,12 +122,13 @@ export function resultOf(
   { id, start, user, percent, plan, startedAt }: Running,
   state: RolloutResult['state'],
   reason: string,
-  { trial, control }: Groups = {},
+  { trial, control }: Pick<Messages['Rollout'], 'trial' | 'control'> = {},
 ): PutRequest {
   const { fields, stages, deadline } = plan
-  const result = {
-    ...{ id, state, fields, summary: summaryOf(start), user, message: start.message, reason },
-    ...{ percent, stages, startedAt, deadline, trial, control },
+  const hashes = start.changes.map(({ value }) => valueHash(value))
+  const result: RolloutResult = {
+    ...{ id, state, fields, hashes, summary: summaryOf(start), user, message: start.message },
+    ...{ reason, percent, stages, startedAt, deadline, trial, control },
   }
   return putOf(resultKeyOf(start.prefix), utf8.encode(JSON.stringify(result)))
 }

@@ -110,7 +110,7 @@ export class RolloutDriver {
     if (step.status && Math.abs(now - step.status.at) < JUDGE_MS) return step.status.value
     const tally = this.#tallyOf(step)
     const decision = decide(rollout.plan, rollout.position, tally, now)
-    const reason = decision.kind === 'wait' ? decision.reason : 'Moving on.'
+    const reason = decision.kind === 'wait' ? decision.reason : 'The next step is being recorded.'
     step.status = { at: now, value: { ...tally.figures, reason } }
     return step.status.value
   }

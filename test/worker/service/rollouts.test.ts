@@ -134,8 +134,9 @@ describe('the cluster decides', () => {
     await q.serve('ERROR')
     const group = '{"users":0,"errorPpm":0,"clientErrorPpm":0,"redirectPpm":0,"latencyMs":0}'
     const result = d.cluster.m1.get('shop/.rollout/last')
-    expect(result?.replace(/"reason":"[^"]*"/, '"reason":""').replace(/\d+/g, '0')).toBe(
-      '{"id":0,"state":"aborted","fields":["sale"],"summary":"sale=true","user":"","message":"",' +
+    expect(result?.replace(/"reason":"[^"]*"/, '"reason":""').replace(/\b\d+/g, '0')).toBe(
+      '{"id":0,"state":"aborted","fields":["sale"],"hashes":["b5bea41b6c623f7c"],' +
+        '"summary":"sale=true","user":"","message":"",' +
         `"reason":"","percent":0,"stages":[0],"startedAt":0,"deadline":0,"trial":${group},"control":${group}}`,
     )
   })
@@ -361,7 +362,9 @@ describe('starting and ending', () => {
     async (property) => {
       const { d, q } = single()
       const engine = d.cluster.m1.liveEngine
-      const value = `{"state":"aborted","fields":[],${property}}`
+      const value =
+        '{"id":1,"state":"aborted","fields":[],"hashes":[],"summary":"","user":"","message":"",' +
+        `"reason":"","percent":0,"stages":[],"startedAt":0,"deadline":0,${property}}`
       const { method, body } = put('shop/.rollout/last', value) as Pick<
         PendingWrite,
         'method' | 'body'

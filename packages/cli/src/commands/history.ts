@@ -17,7 +17,7 @@ import { type Paint, paintFor, print, printable } from '../output/terminal.ts'
 import { isFolder, missingPrefix } from '../prefix-hint.ts'
 import { parseInteger, parseKeys, type RangeOptions, rangeOptions } from '../ranges.ts'
 import { formatFigures, formatState, nameOf } from '../rollout/describe.ts'
-import { parseResult } from '../rollout/state.ts'
+import { resultOf } from '../rollout/state.ts'
 import { keyHistory, progressPolling, type Version } from '../versions.ts'
 
 interface HistoryOptions extends RangeOptions {
@@ -175,7 +175,7 @@ async function printHistory(
       await note(`History before revision ${item.compacted} has been compacted.`)
     } else {
       const results = item.changes.map(({ key, entry }) =>
-        parseResult(key, entry?.value, item.revision),
+        resultOf(key, entry?.value, item.revision),
       )
       // A result says all that the cluster's own message does.
       const isRepeated =

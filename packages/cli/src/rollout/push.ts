@@ -1,6 +1,7 @@
 /** Keeps a push from deciding a rollout by accident, or from storing what one has aborted. */
 import type { Client } from '@quorate/client'
 import type { Rollout } from '@quorate/client/rpc'
+import { valueHash } from '../../../../src/rollout/index.ts'
 import { formatProblems } from '../config/schemas.ts'
 import { hashOf, type Patch, type StoredConfig } from '../config/stored.ts'
 import { CommandError, EXIT } from '../errors.ts'
@@ -8,7 +9,7 @@ import { shellWord } from '../output/shell.ts'
 import { printable } from '../output/terminal.ts'
 import { nameOf } from './describe.ts'
 import { alreadyRunning } from './start.ts'
-import { readResults } from './state.ts'
+import { type Result, readResults } from './state.ts'
 
 export interface TrialOptions {
   readonly rollout?: boolean
@@ -59,15 +60,19 @@ export async function rejectAborted(
   { changes, toAbort }: TrialPlan,
   { overwrite = [] }: TrialOptions,
 ): Promise<void> {
-  const results = [...(toAbort ? [toAbort] : []), ...(await readResults(client, prefix))]
+  const running = toAbort && {
+    ...toAbort,
+    hashes: toAbort.changes.map(({ value }) => valueHash(value)),
+  }
+  const results = [...(running ? [running] : []), ...(await readResults(client, prefix))]
   const problems = new Map<string, string>()
   for (const [name, json] of changes) {
     if (overwrite.includes(name)) continue
     // A later write has superseded an abort.
     const since = fields.get(name)?.revision ?? 0n
-    const last = results.find((each) => mayHave(each, name, json))
+    const last = results.find((each) => hasTried(each, name, json))
     if (last === undefined || last.state === 'PROMOTED') continue
-    if (last === toAbort) problems.set(name, `${prefix}${name}: its rollout has not finished`)
+    if (last === running) problems.set(name, `${prefix}${name}: its rollout has not finished`)
     else if (last.revision >= since) problems.set(name, `${prefix}${name}: ${last.reason}`)
   }
   if (problems.size === 0) return
@@ -83,13 +88,8 @@ export async function rejectAborted(
   )
 }
 
-/** A result has only a summary of its values, so a long value is compared by its start. */
-function mayHave({ summary }: Rollout, name: string, json: Uint8Array | undefined): boolean {
-  const list = `, ${summary}, `
-  if (json === undefined) return list.includes(`, ${name} reset, `)
-  const text = Buffer.from(json).toString()
-  const [, ...rests] = list.split(`, ${name}=`)
-  return rests.some((rest) =>
-    `${text}, `.startsWith(rest.slice(0, `${text}, `.length).replace(/….*/s, '')),
-  )
+/** Reports whether a rollout has tried this value of a field. */
+function hasTried({ changes, hashes }: Result, name: string, json?: Uint8Array): boolean {
+  const index = changes.findIndex(({ field }) => field === name)
+  return hashes[index] === valueHash(json ?? new Uint8Array())
 }

@@ -7,12 +7,17 @@ import {
   type Rollout,
   type RolloutGroup,
 } from '@quorate/client/rpc'
-import { parseValue } from '../config/stored.ts'
+import {
+  type GroupFigures,
+  isResultKey,
+  parseResult,
+  RESULT_KEY,
+  type RolloutResult,
+} from '../../../../src/rollout/index.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { shellWord } from '../output/shell.ts'
 import { hasReason } from '../reason.ts'
 
-const RESULT_KEY = '.rollout/last'
 /** How many earlier results of a prefix are searched. */
 const MAX_RESULTS = 100
 
@@ -92,60 +97,44 @@ export async function endRollout(
   }
 }
 
+/** An ended rollout. It has the hashes of its values instead of the values. */
+export type Result = Rollout & Pick<RolloutResult, 'hashes'>
+
 /** Returns the latest results in a prefix's history, newest first. */
-export async function readResults(client: Client, prefix: string): Promise<Rollout[]> {
+export async function readResults(client: Client, prefix: string): Promise<Result[]> {
   const { revisions } = await client.history(prefix + RESULT_KEY, { limit: MAX_RESULTS })
   return revisions.flatMap(({ changes }) =>
-    changes.flatMap(({ key, entry, revision }) => parseResult(key, entry?.value, revision) ?? []),
+    changes.flatMap(({ key, entry, revision }) => resultOf(key, entry?.value, revision) ?? []),
   )
 }
 
-/** Returns undefined unless the key holds a result. Before it was reserved, anyone could put it. */
-export function parseResult(
+/** Returns undefined unless the key holds a result. */
+export function resultOf(
   key: string,
   json: Uint8Array | undefined,
   revision: bigint,
-): Rollout | undefined {
-  if (!`/${key}`.endsWith(`/${RESULT_KEY}`)) return undefined
-  const result = Object(parseValue(json))
-  if (result.state !== 'promoted' && result.state !== 'aborted') return undefined
-  const [trial, control] = [result.trial, result.control].map(parseGroup)
+): Result | undefined {
+  const result = json && isResultKey(key) ? parseResult(json) : undefined
+  if (result === undefined) return undefined
+  const { id, state, fields, startedAt, deadline, trial, control, ...rest } = result
   return {
-    id: BigInt(integerOf(result.id)),
-    state: result.state === 'promoted' ? 'PROMOTED' : 'ABORTED',
-    changes: [result.fields ?? []]
-      .flat()
-      .map((field) => ({ field: textOf(field), value: new Uint8Array(), mod_revision: 0n })),
-    summary: textOf(result.summary),
-    user: textOf(result.user),
-    message: textOf(result.message),
-    reason: textOf(result.reason),
-    started_at: BigInt(integerOf(result.startedAt)),
-    deadline: BigInt(integerOf(result.deadline)),
-    stages: [result.stages ?? []].flat().map(integerOf),
-    percent: integerOf(result.percent),
+    ...rest,
+    id: BigInt(id),
+    state: state === 'promoted' ? 'PROMOTED' : 'ABORTED',
+    changes: fields.map((field) => ({ field, value: new Uint8Array(), mod_revision: 0n })),
+    started_at: BigInt(startedAt),
+    deadline: BigInt(deadline),
     revision,
-    ...(trial && control && { trial, control }),
+    ...(trial && control && { trial: groupOf(trial), control: groupOf(control) }),
   }
 }
 
-function parseGroup(
-  group: Readonly<Record<string, unknown>> | undefined,
-): RolloutGroup | undefined {
-  if (!group) return undefined
+function groupOf(figures: GroupFigures): RolloutGroup {
   return {
-    users: integerOf(group.users),
-    error_ppm: integerOf(group.errorPpm),
-    client_error_ppm: integerOf(group.clientErrorPpm),
-    redirect_ppm: integerOf(group.redirectPpm),
-    latency_ms: integerOf(group.latencyMs),
+    users: figures.users,
+    error_ppm: figures.errorPpm,
+    client_error_ppm: figures.clientErrorPpm,
+    redirect_ppm: figures.redirectPpm,
+    latency_ms: figures.latencyMs,
   }
-}
-
-function integerOf(value: unknown): number {
-  return Number.isFinite(value) ? Math.round(Number(value)) : 0
-}
-
-function textOf(value: unknown): string {
-  return typeof value === 'string' ? value : ''
 }
