@@ -10,7 +10,14 @@ import { call, RESPONSE_MS } from './api.ts'
 /** The contents of `contents.json`, by cluster name. */
 export type Recording = Record<
   string,
-  { members: string[]; contents: Contents; origins?: readonly Json[]; caching?: Json }
+  {
+    members: string[]
+    contents: Contents
+    origins?: readonly Json[]
+    caching?: Json
+    /** A key of the user `ann`. */
+    apiKey?: string
+  }
 >
 
 export interface Contents {
@@ -138,6 +145,19 @@ export async function readCaching(url: string): Promise<Json> {
   const request = { key: b64('typed/on'), serializable: true }
   const { kvs } = await call<{ kvs: Json[] }>(`${url}/members/replica-oc`, '/v3/kv/range', request)
   return { lifetime_ms, wait_ms, atReplica: kvs.map(formatKv) }
+}
+
+/** Leaves one rollout promoted, and one running. */
+export async function writeRollouts(url: string): Promise<void> {
+  const changes = [{ field: 'on', value: b64('true') }]
+  for (const prefix of ['promoted/', 'running/'])
+    await call(url, '/v3/rollout/start', { prefix: b64(prefix), changes })
+  const { id } = await readRollout(url, 'promoted/')
+  await call(url, '/v3/rollout/end', { prefix: b64('promoted/'), id, promote: true })
+}
+
+export async function readRollout(url: string, prefix: string): Promise<Json> {
+  return (await call<{ rollout: Json }>(url, '/v3/rollout/get', { prefix: b64(prefix) })).rollout
 }
 
 function formatKv({ key, value, create_revision, mod_revision, version, lease }: Json): string {

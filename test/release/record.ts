@@ -1,6 +1,6 @@
 /**
  * `npm run release:record`: records HEAD as the release of its version. It runs that commit in
- * workerd, fills two clusters, and saves the data directory together with the expected contents.
+ * workerd, fills three clusters, and saves the data directory together with the expected contents.
  * An earlier recording of the same version is replaced.
  */
 import { execFileSync } from 'node:child_process'
@@ -17,6 +17,7 @@ import {
   readContents,
   readOrigins,
   writeContents,
+  writeRollouts,
 } from './contents.ts'
 import { extractCommit, filesOf, type Release, startCommit } from './releases.ts'
 
@@ -50,8 +51,17 @@ async function runRelease(): Promise<{ format: number; recording: Recording }> {
     const recording: Recording = {}
     recording.default = { members: await memberNames(url), contents: await readContents(url) }
     const members = await memberNames(tenant)
+    const key = { name: 'ci', user: 'ann' }
+    const { api_key: apiKey } = await call<{ api_key: string }>(
+      tenant,
+      '/v3/auth/apikey/create',
+      key,
+    )
     await call(tenant, '/v3/auth/enable')
-    recording.tenant = { members, contents: await eventually(() => readContents(tenant)) }
+    recording.tenant = { members, contents: await eventually(() => readContents(tenant)), apiKey }
+    // A rollout ends at its deadline, so this cluster has no fixed contents to record.
+    await call(url, '/clusters/rollouts')
+    await writeRollouts(`${url}/clusters/rollouts`)
     recording.default.origins = await readOrigins(url)
     await call(url, '/v3/cluster/member/add', { peerURLs: [replicaPeerURL('oc')], isLearner: true })
     await call(url, '/v3/settle/lifetime/set', { lifetime_ms: 7000 })

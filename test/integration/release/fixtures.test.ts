@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { settleWaitMs } from '../../../src/etcd/settle.ts'
+import { ROLLOUT_FORMAT } from '../../../src/version.ts'
 import { post } from '../../chaos/api.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { start, temporaryDir, waitForUrl } from '../../harness/processes.ts'
@@ -13,12 +14,13 @@ import {
   readCaching,
   readContents,
   readOrigins,
+  readRollout,
 } from '../../release/contents.ts'
 import { filesOf, recordedReleases } from '../../release/releases.ts'
 
 test.for(recordedReleases())(
   'the data of release $version can be served, exported and restored',
-  async ({ version }, { onTestFinished }) => {
+  async ({ version, format }, { onTestFinished }) => {
     const files = filesOf(version)
     const dir = temporaryDir(onTestFinished)
     execFileSync('tar', ['-xzf', files.data, '-C', dir])
@@ -26,7 +28,9 @@ test.for(recordedReleases())(
     expect(Object.keys(recording)).toEqual(expect.arrayContaining(['default', 'tenant']))
     const base = await waitForUrl(start(['--port', '0', '--data-dir', dir], { direct: true }))
 
-    for (const [name, { members, contents, origins, caching }] of Object.entries(recording)) {
+    for (const [name, { members, contents, origins, caching, apiKey }] of Object.entries(
+      recording,
+    )) {
       const url = `${base}/clusters/${name}`
       for (const member of members) {
         const served = await eventually(() => readContents(`${url}/members/${member}`))
@@ -56,10 +60,20 @@ test.for(recordedReleases())(
           const put = post(cluster, '/v3/kv/put', invalid, RESPONSE_MS, root)
           await expect(put).rejects.toThrow('expected true or false')
         }
+        if (apiKey)
+          await call(cluster, '/v3/kv/put', { key: b64('app/key') }, { authorization: apiKey })
         if (!contents.authEnabled) continue
         const denied = post(cluster, '/v3/kv/put', { key: b64('empty') }, RESPONSE_MS, ann)
         await expect(denied).rejects.toThrow('permission denied')
       }
     }
+
+    if (format < ROLLOUT_FORMAT) return
+    const url = `${base}/clusters/rollouts`
+    const summary = 'on=true'
+    expect(await readRollout(url, 'promoted/')).toMatchObject({ state: 'PROMOTED', summary })
+    // This ends the other one, unless its deadline has done so.
+    await call(url, '/v3/kv/put', { key: b64('running/on'), value: b64('false') })
+    expect(await readRollout(url, 'running/')).toMatchObject({ state: 'ABORTED', summary })
   },
 )
