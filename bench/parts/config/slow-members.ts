@@ -116,6 +116,10 @@ export async function slowMembers(): Promise<BenchmarkResult> {
   const slow = Object.entries({
     'one member stalls': await Deployment.run(MEASURED, readDuringStalls),
     [`cold starts take ${SLOW_START_MS / 1000} s`]: await Deployment.run(cold, readColdCluster),
+    'the same, in a named cluster': await Deployment.run(
+      { ...cold, cluster: 'shop' },
+      readColdCluster,
+    ),
   }).map(([name, reads]) => ({
     name,
     reads: reads.length,

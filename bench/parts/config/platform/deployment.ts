@@ -23,33 +23,41 @@ export interface Read {
   readonly isMissed: boolean
 }
 
+interface DeploymentOptions extends PlatformOptions {
+  /** The cluster that holds the configuration. */
+  readonly cluster?: string
+}
+
 export class Deployment {
   readonly platform: Platform
   /** The last write that has settled. */
   #version = 0
   #apiKey = ''
+  readonly #cluster: string
   readonly #admin: Machine = { place: centerOf('weur', 'AMS') }
 
-  private constructor(options: PlatformOptions) {
+  private constructor({ cluster = 'default', ...options }: DeploymentOptions) {
+    this.#cluster = cluster
     this.platform = new Platform(options)
   }
 
   /** Runs `measure` on virtual time, against a new deployment whose members have hibernated. */
-  static run<T>(options: PlatformOptions, measure: (d: Deployment) => Promise<T>): Promise<T> {
+  static run<T>(options: DeploymentOptions, measure: (d: Deployment) => Promise<T>): Promise<T> {
     const deployment = new Deployment(options)
     return deployment.platform.time.run(deployment.#setUp().then(() => measure(deployment)))
   }
 
   async #setUp(): Promise<void> {
     const { fetch } = this.platform.hostOf(this.#admin).globals
-    const post = async (path: string, authorization: string, body?: object) => {
+    const post = async (path: string, authorization: string, body?: object, to = this.#cluster) => {
       const headers = authorization === '' ? {} : { authorization }
       const init = { method: 'POST', headers, body: JSON.stringify(body) }
-      const response = await fetch(ORIGIN + path, init)
+      const response = await fetch(`${ORIGIN}/clusters/${to}${path}`, init)
       if (!response.ok) throw new Error(`${path}: ${await response.text()}`)
       return (await response.json()) as Record<string, string>
     }
-    await post('/clusters/default', `Basic ${btoa(`root:${ROOT_PASSWORD}`)}`)
+    for (const cluster of new Set(['default', this.#cluster]))
+      await post('', `Basic ${btoa(`root:${ROOT_PASSWORD}`)}`, undefined, cluster)
     const login = { name: 'root', password: ROOT_PASSWORD }
     const { token = '' } = await post('/v3/auth/authenticate', '', login)
     const perm = { permType: 'READWRITE', key: 'AA==', range_end: 'AA==' }
@@ -68,10 +76,11 @@ export class Deployment {
     const { connect, defineConfig } = startClient(this.platform.hostOf(machine))
     const fields = { version: z.number() }
     const definition = defineConfig('shop/', { fields, fallback: { version: 0 } })
-    const binding = this.platform.binding(machine, USER) as quorate.Binding
+    const cluster = this.#cluster
+    const binding = this.platform.binding(machine, { user: USER, cluster }) as quorate.Binding
     return (options?: quorate.ConfigOptions) => {
       const client =
-        route === 'url' ? connect({ url: ORIGIN, apiKey: this.#apiKey }) : connect(binding)
+        route === 'url' ? connect({ url: ORIGIN, cluster, apiKey: this.#apiKey }) : connect(binding)
       return client.config(definition, options)
     }
   }

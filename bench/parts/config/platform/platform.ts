@@ -98,12 +98,12 @@ export class Platform {
   }
 
   /** Returns a service binding for an app on this machine. */
-  binding(machine: Machine, user: string): object {
+  binding(machine: Machine, props: { user: string; cluster: string }): object {
     const method =
       (name: 'call' | 'scope' | 'fetch') =>
       async (...args: unknown[]) => {
         const { QuorateBinding } = await this.#edge(machine)
-        return new QuorateBinding({ props: { user }, waitUntil }, this.#env(machine))[name](...args)
+        return new QuorateBinding({ props, waitUntil }, this.#env(machine))[name](...args)
       }
     return { call: method('call'), scope: method('scope'), fetch: method('fetch') }
   }
