@@ -14,7 +14,7 @@ import {
 import { dirname, join, posix } from 'node:path'
 import { CONTENTS } from './contents.ts'
 
-const HOME = 'site/home.md'
+const HOME = 'README.md'
 /** Matches the `](target)` part of a Markdown link. */
 const LINK = /\]\(([^)\s]+)\)/g
 const CODE_BLOCK = /^ *```[\s\S]*?^ *```$/gm
@@ -55,7 +55,6 @@ function collectAnchors(markdown: string): ReadonlySet<string> {
 /** Returns a file's path on the site, without an extension. */
 export function routeOf(file: string): string {
   if (file === HOME) return 'index'
-  if (file === 'README.md') return 'overview'
   if (file.endsWith('.md')) return file.slice(0, -3).replace(/\/README$/, '/index')
   // Replace the dots so that web servers do not infer a content type from the extension.
   return `source/${file.replaceAll('.', '-')}`
@@ -72,7 +71,7 @@ export function readPages(root: string): Site {
   const assets = new Set<string>()
   const brokenLinks: string[] = []
   const anchors = new Map<string, ReadonlySet<string>>()
-  const files = new Set([HOME, 'README.md', ...CONTENTS.flatMap((section) => section.pages)])
+  const files = new Set([HOME, ...CONTENTS.flatMap((section) => section.pages)])
   const read = (file: string): string => readFileSync(join(root, file), 'utf8')
 
   function resolveLink(from: string, target: string): string {

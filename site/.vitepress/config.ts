@@ -14,7 +14,7 @@ const pagesDir = fileURLToPath(new URL('../pages', import.meta.url))
 /** Pages whose tables need the full width of the window. */
 const WIDE_PAGES = ['docs/reference/limits.md', 'docs/reference/metrics.md']
 /** The dev server regenerates the pages when one of these paths changes. */
-const WATCHED = ['docs', 'bench', 'examples', 'README.md', 'CONTRIBUTING.md', 'site/home.md']
+const WATCHED = ['docs', 'bench', 'examples', 'README.md', 'CONTRIBUTING.md']
 
 function generatePages(): Site {
   const site = writePages(root, pagesDir)
@@ -63,7 +63,6 @@ export default defineConfig({
     },
     outline: [2, 3],
     nav: [
-      { text: 'Overview', link: '/overview' },
       { text: 'Tutorial', link: '/docs/getting-started/tutorial' },
       { text: 'Guides', link: '/docs/guides/configuration' },
       { text: 'Reference', link: '/docs/reference/client' },

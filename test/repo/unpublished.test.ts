@@ -15,7 +15,7 @@ const fetches = (text: string) => DOWNLOADS.test(text) || NPX_DOWNLOADS.test(tex
 const SAYS_WHERE = /#install-the-packages|git clone|a clone|npm run example/
 
 const files = globSync(
-  ['{.,site,bench}/*.md', '{docs,examples,packages}/**/*.md', '{.,packages/*}/src/**/*.{ts,tsx}'],
+  ['{.,bench}/*.md', '{docs,examples,packages}/**/*.md', '{.,packages/*}/src/**/*.{ts,tsx}'],
   { cwd: root, exclude: (name) => /(^|\/)(node_modules|dist)$/.test(name) },
 ).map((file) => ({ file, text: readFileSync(join(root, file), 'utf8') }))
 

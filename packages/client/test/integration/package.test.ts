@@ -193,7 +193,7 @@ test('the API reference is up to date and has an example for every function', ()
 
 test('all TypeScript in the documentation compiles', () => {
   // The API reference's examples are taken from their sources, and @quorate/grpc is not installed.
-  const pages = globSync(['README.md', 'site/home.md', 'docs/**/*.md'], { cwd: root }).filter(
+  const pages = globSync(['README.md', 'docs/**/*.md'], { cwd: root }).filter(
     (page) => !page.endsWith('client-api.md'),
   )
   const blocksOf = (page: string) =>
