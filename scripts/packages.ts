@@ -12,7 +12,7 @@ export interface Tarball {
 }
 
 const root = fileURLToPath(new URL('..', import.meta.url))
-/** A new app installs these, so they must be published before create-quorate and @quorate/cli. */
+/** A new app installs these, so they must be published before create-quorate. */
 const FIRST = ['packages/client', '.']
 
 /**

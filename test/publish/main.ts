@@ -43,7 +43,7 @@ const env = {
 let [passed, failed] = [0, 0]
 
 await check('every package names the repository of the environment', async () => {
-  assert.equal(registry.tarballs.length, 6)
+  assert.equal(registry.tarballs.length, 5)
   for (const { name, version } of registry.tarballs) {
     const response = await fetch(`${registry.url}${name}/${version}`)
     const { repository } = (await response.json()) as { repository?: { url: string } }

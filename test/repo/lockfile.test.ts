@@ -64,13 +64,12 @@ test.each([
 })
 
 // A new app gets its workerd from Wrangler, so that must be the version that the tests run on.
-test('Wrangler, Miniflare and the CLI depend on the same workerd', () => {
+test('Wrangler, Miniflare and the tests use the same workerd', () => {
   const { version } = read('node_modules/workerd/package.json') as { readonly version: string }
   expect([
     packages['node_modules/wrangler']?.dependencies?.workerd,
     packages['node_modules/miniflare']?.dependencies?.workerd,
-    packages['packages/cli']?.optionalDependencies?.workerd,
-  ]).toEqual([version, version, version])
+  ]).toEqual([version, version])
 })
 
 test('every package has an integrity hash and no registry URL', () => {

@@ -1,4 +1,4 @@
-/** The build steps that @quorate/cli and create-quorate share. */
+/** The build steps that the CLI and create-quorate share. */
 import { cpSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'

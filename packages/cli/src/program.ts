@@ -12,7 +12,7 @@
  * for problems that the user must fix, and lets client errors propagate.
  */
 import { Command, CommanderError, type Option } from 'commander'
-import manifest from '../package.json' with { type: 'json' }
+import manifest from '../../../package.json' with { type: 'json' }
 import { checkText, EXIT } from './errors.ts'
 import { addGlobals, discover, parseBoolean } from './globals.ts'
 import { overview } from './overview.ts'

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import manifest from '../../package.json' with { type: 'json' }
+import manifest from '../../../../package.json' with { type: 'json' }
 import { clusterFindings } from '../doctor/cluster.ts'
 import type { Finding } from '../doctor/finding.ts'
 import { projectFindings } from '../doctor/project.ts'

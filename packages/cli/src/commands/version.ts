@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import manifest from '../../package.json' with { type: 'json' }
+import manifest from '../../../../package.json' with { type: 'json' }
 import { example } from '../help.ts'
 import { show } from '../output/show.ts'
 

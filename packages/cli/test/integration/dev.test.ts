@@ -1,6 +1,6 @@
 /** Tests `quorate dev` as users install it: built, in a project without our sources. */
 import { execFileSync, spawn } from 'node:child_process'
-import { cpSync, mkdirSync, symlinkSync } from 'node:fs'
+import { cpSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import {
@@ -61,12 +61,10 @@ test('the cluster survives a member killed from the terminal, and recovers from 
 function installIn(project: string): string {
   const built = build()
   const modules = join(project, 'node_modules')
-  const cli = join(modules, '@quorate/cli')
-  mkdirSync(cli, { recursive: true })
-  for (const name of ['bin', 'dist', 'package.json'])
-    cpSync(join(built, name), join(cli, name), { recursive: true })
-  for (const name of ['commander', 'workerd'])
-    symlinkSync(join(root, 'node_modules', name), join(modules, name))
+  const cli = join(modules, 'quorate/packages/cli')
+  for (const name of ['bin', 'dist']) cpSync(join(built, name), join(cli, name), { recursive: true })
+  cpSync(join(root, 'package.json'), join(modules, 'quorate/package.json'))
+  symlinkSync(join(root, 'node_modules/workerd'), join(modules, 'workerd'))
   return cli
 }
 
