@@ -33,17 +33,24 @@ const dashboard = await build({
   write: false,
 })
 const { date, flags } = compatibility()
-mkdirSync(dist, { recursive: true })
-for (const { path, contents } of [...outputFiles, ...dashboard.outputFiles])
-  writeAtomically(path, contents)
-writeAtomically(
-  join(dist, 'testing.js'),
-  `import { fileURLToPath } from 'node:url'
+const testing = await build({
+  stdin: {
+    contents: `import { fileURLToPath } from 'node:url'
+export { checkTestRunner, projectWorkerd } from '@quorate/server/toolchain'
 export const path = fileURLToPath(new URL('testing.worker.js', import.meta.url))
 export const compatibilityDate = ${JSON.stringify(date)}
-export const compatibilityFlags = ${JSON.stringify(flags)}
-`,
-)
+export const compatibilityFlags = ${JSON.stringify(flags)}`,
+    resolveDir: root,
+  },
+  bundle: true,
+  platform: 'node',
+  format: 'esm',
+  outfile: join(dist, 'testing.js'),
+  write: false,
+})
+mkdirSync(dist, { recursive: true })
+for (const { path, contents } of [...outputFiles, ...dashboard.outputFiles, ...testing.outputFiles])
+  writeAtomically(path, contents)
 writeAtomically(join(dist, 'LICENSES.txt'), licenses(Object.keys(metafile.inputs)))
 
 /** Writes a file atomically, because another build may be running and its output may be in use. */

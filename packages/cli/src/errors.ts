@@ -1,5 +1,6 @@
 import { QuorateError } from '@quorate/client'
 import { ImportError } from '@quorate/client/internal'
+import { ToolchainError } from '@quorate/server/toolchain'
 import { lastFailure } from './fetch.ts'
 import { warn } from './output/terminal.ts'
 import { hasReason } from './reason.ts'
@@ -75,6 +76,8 @@ export function reportError(thrown: unknown): void {
   const isInvalid = thrown instanceof TypeError && Object(thrown).code === 'INVALID_ARGUMENT'
   let error = isInvalid ? new CommandError(thrown.message, EXIT.badArguments) : thrown
   if (error instanceof ImportError) error = new CommandError(error.message, EXIT.badInput)
+  if (error instanceof ToolchainError)
+    error = new CommandError(error.problem, EXIT.error, error.advice)
   if (!(error instanceof CommandError || error instanceof QuorateError)) throw error
   const advice = error instanceof CommandError ? error.advice : adviceFor(error)
   warn(`Error: ${messageOf(error)}\n${advice === undefined ? '' : `${advice}\n`}`)

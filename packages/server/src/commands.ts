@@ -8,6 +8,7 @@ import { type Host, type LocalCluster, StartError, startCluster } from './cluste
 import { FlagError, HELP as MEMBER_HELP, readFlags } from './member/flags.ts'
 import { runMember } from './member/run.ts'
 import { DataDirError } from './runtime/data-dir.ts'
+import { ToolchainError } from './runtime/toolchain.ts'
 
 /**
  * Expected errors, which are printed with only their message. All other errors are printed with a
@@ -21,6 +22,7 @@ const EXPECTED = [
   PortUnavailableError,
   StartError,
   TlsFileError,
+  ToolchainError,
 ]
 
 /** Parses the arguments of `npm start` or `quorate dev`. Returns null if it printed the help. */

@@ -4,6 +4,7 @@ import { readdirSync, watch } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connect } from '@quorate/client'
+import { findTool } from '@quorate/server/toolchain'
 import { type Command, Option } from 'commander'
 import { findProjectFile, loadProject } from '../config/project.ts'
 import { syncProject } from '../config/sync.ts'
@@ -11,7 +12,6 @@ import { example } from '../help.ts'
 import { warn } from '../output/terminal.ts'
 import { environmentOption } from '../project/environment.ts'
 import { boundClusterUrl, defaultDataDir, projectSetup } from '../project/local.ts'
-import { loadServer } from '../server.ts'
 import { withDeferredSignals } from '../signals.ts'
 import { runCommand } from '../spawn.ts'
 
@@ -64,7 +64,7 @@ async function runDev(
   app: readonly string[],
   env?: string,
 ): Promise<void> {
-  const server = await loadServer()
+  const server = await import('@quorate/server')
   const project = projectSetup(env, app)
   const options = server.clusterOptions(args, {
     defaultDataDir,
@@ -109,6 +109,7 @@ async function runDev(
 
 /** Runs Wrangler for an app that serves its own cluster at /quorate. */
 async function runEmbedded(app: readonly string[], env: NodeJS.ProcessEnv): Promise<void> {
+  findTool('wrangler', '.')
   const exited = new AbortController()
   const run: Run = (words) => runCommand(words, { signal: exited.signal })
   // Wrangler reports its address, which is not the configured one if that port was taken.

@@ -3,6 +3,7 @@ import manifest from '../../../../package.json' with { type: 'json' }
 import { clusterFindings } from '../doctor/cluster.ts'
 import type { Finding } from '../doctor/finding.ts'
 import { projectFindings } from '../doctor/project.ts'
+import { toolFindings } from '../doctor/tools.ts'
 import { EXIT } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
@@ -22,6 +23,7 @@ authentication, and suggests a fix for each problem. Exits with code 5 if it fin
     .action(async ({ env }: { readonly env?: string }) => {
       const cluster = await clusterFindings(command, manifest.version, env)
       const findings = [
+        ...toolFindings(process.cwd()),
         ...(await projectFindings(process.cwd(), cluster, env)),
         ...cluster.findings,
       ]

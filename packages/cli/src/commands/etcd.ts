@@ -2,7 +2,6 @@
 import { once } from 'node:events'
 import type { Command } from 'commander'
 import { example } from '../help.ts'
-import { loadServer } from '../server.ts'
 
 export function register(program: Command): void {
   const command = program
@@ -25,6 +24,6 @@ export function register(program: Command): void {
 }
 
 export async function runEtcd(args: readonly string[]): Promise<void> {
-  await (await loadServer()).memberCommand(args)
+  await (await import('@quorate/server')).memberCommand(args)
   await once(process, 'beforeExit')
 }

@@ -8,7 +8,6 @@ import { CommandError } from '../errors.ts'
 import { example } from '../help.ts'
 import { print } from '../output/terminal.ts'
 import { defaultDataDir } from '../project/local.ts'
-import { loadServer } from '../server.ts'
 
 /** The server's command for each action. */
 const VERBS = { kill: 'k', pause: 'p', partition: 'c', restore: 'r', status: '?' } as const
@@ -39,7 +38,7 @@ export function register(program: Command): void {
 }
 
 async function send(dir: string, line: string): Promise<IncomingMessage> {
-  const { FAULTS_SOCKET } = await loadServer()
+  const { FAULTS_SOCKET } = await import('@quorate/server')
   // A socket's path is limited to about 100 bytes, so it must be relative.
   process.chdir(join(dir, 'run'))
   const call = request({ socketPath: FAULTS_SOCKET, method: 'POST' }).end(line)

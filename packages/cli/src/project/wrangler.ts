@@ -1,8 +1,9 @@
 /** Runs wrangler from PATH or from the project's node_modules. */
 import { spawn } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { findTool } from '@quorate/server/toolchain'
 import { CommandError } from '../errors.ts'
 import { withTemporaryDir } from '../temporary.ts'
 
@@ -93,6 +94,10 @@ async function spawnWrangler(
 ): Promise<{ readonly code: number | null; readonly stdout: string }> {
   const localBin = join(resolve('node_modules'), '.bin')
   const PATH = [process.env.PATH, localBin].join(delimiter)
+  const program = PATH.split(delimiter)
+    .map((dir) => join(dir, 'wrangler'))
+    .find(existsSync)
+  if (program !== undefined) findTool('wrangler', realpathSync(program))
   const child = spawn('wrangler', [...args], {
     cwd: folder,
     env: {

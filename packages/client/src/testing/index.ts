@@ -77,9 +77,10 @@ export async function testCluster(options: TestOptions = {}): Promise<TestCluste
 }
 
 /**
- * Returns the options that run Quorate as an auxiliary Worker under `@cloudflare/vitest-plugin`.
- * Declare a service binding to it in the app's Wrangler configuration, as you would in production.
- * `name` is the name of that service, and defaults to `quorate`.
+ * Returns the options that run Quorate as an auxiliary Worker under `@cloudflare/vitest-plugin`,
+ * `@cloudflare/vitest-pool-workers` or Miniflare. Declare a service binding to it in the app's
+ * Wrangler configuration, as you would in production. `name` is the name of that service, and
+ * defaults to `quorate`. Rejects if the project's test pool or Miniflare is too old.
  *
  * ```ts
  * cloudflareTest({
@@ -94,7 +95,8 @@ export async function testWorker(options: { readonly name?: string | undefined }
   })
   const { name = 'quorate' } = options
   const { script } = await import('./server.ts')
-  const { path, compatibilityDate, compatibilityFlags } = await script()
+  const { path, compatibilityDate, compatibilityFlags, checkTestRunner } = await script()
+  checkTestRunner(process.cwd())
   return {
     name,
     modules: true,

@@ -13,6 +13,8 @@ interface Script {
   readonly path: string
   readonly compatibilityDate: string
   readonly compatibilityFlags: readonly string[]
+  readonly projectWorkerd: (dir: string) => string
+  readonly checkTestRunner: (dir: string) => void
 }
 
 const START_TIMEOUT_MS = 30_000
@@ -41,25 +43,18 @@ export function serve(): Promise<string> {
 }
 
 export function script(): Promise<Script> {
-  return import(pathToFileURL(resolveModule('quorate/testing')).href)
+  return import(pathToFileURL(resolveScript()).href)
 }
 
 async function start(): Promise<string> {
-  // workerd is a dependency of Wrangler, but the package manager may not have hoisted it.
-  const workerd = createRequire(import.meta.url)(resolveModule('workerd', 'wrangler', 'miniflare'))
-  const { path, ...compatibility } = await script()
+  const { path, projectWorkerd, ...compatibility } = await script()
+  const workerd = projectWorkerd(process.cwd())
   const directory = mkdtempSync(join(tmpdir(), 'quorate-testing-'))
   const file = join(directory, 'config.capnp')
   copyFileSync(path, join(directory, 'worker.js'))
   writeFileSync(file, buildConfig(compatibility))
   const isWindows = process.platform === 'win32'
-  const command = [
-    workerd.default as string,
-    'serve',
-    '--control-fd=3',
-    `--directory-path=data=${directory}`,
-    file,
-  ]
+  const command = [workerd, 'serve', '--control-fd=3', `--directory-path=data=${directory}`, file]
   const [first = '', ...rest] = isWindows
     ? command
     : ['/bin/sh', '-c', SUPERVISOR, 'sh', directory, ...command]
@@ -108,7 +103,7 @@ async function start(): Promise<string> {
 function buildConfig({
   compatibilityDate: date,
   compatibilityFlags: flags,
-}: Omit<Script, 'path'>): string {
+}: Pick<Script, 'compatibilityDate' | 'compatibilityFlags'>): string {
   return `using Workerd = import "/workerd/workerd.capnp";
 const config :Workerd.Config = (
   services = [
@@ -131,26 +126,17 @@ const config :Workerd.Config = (
 `
 }
 
-/** Resolves a module from the app or from this package, directly or through the `via` packages. */
-function resolveModule(name: string, ...via: readonly string[]): string {
+/** Resolves `quorate/testing` from the app, or else from this package. */
+function resolveScript(): string {
   let firstError: unknown
   for (const from of [join(process.cwd(), 'package.json'), import.meta.url])
-    for (let i = via.length; i >= 0; i--)
-      try {
-        const parent = via
-          .slice(i)
-          .reduce((base, dependency) => createRequire(base).resolve(dependency), from)
-        return createRequire(parent).resolve(name)
-      } catch (cause) {
-        firstError ??= cause
-      }
-  const [packageName] = name.split('/')
-  const advice =
-    packageName === 'quorate'
-      ? 'Install it from the same source as @quorate/client'
-      : `Run: npm install --save-dev ${packageName}`
+    try {
+      return createRequire(from).resolve('quorate/testing')
+    } catch (cause) {
+      firstError ??= cause
+    }
   throw new Error(
-    `@quorate/client/testing requires ${packageName}, which is not installed. ${advice}`,
+    '@quorate/client/testing requires quorate, which is not installed. Install it from the same source as @quorate/client',
     { cause: firstError },
   )
 }

@@ -252,7 +252,7 @@ test('testCluster asks for workerd if it is missing, and works once it is instal
 const cluster = await testCluster().catch(({ message }) => console.log(message))
 if (cluster) console.log((await cluster.connect().put('a', '1')).revision > 1n)`
   writeFileSync(join(project, 'test.js'), script)
-  expect(run('node', 'test.js')).toContain('not installed. Run: npm install --save-dev workerd')
+  expect(run('node', 'test.js')).toContain('or run "npm install --save-dev workerd"')
   link('workerd')
   expect(run('node', 'test.js')).toBe('true\n')
 })

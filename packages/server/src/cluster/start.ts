@@ -19,6 +19,7 @@ import { METRICS, serveProcessMetrics } from '../runtime/process-metrics.ts'
 import { GRPC_SECRET, shutDown } from '../runtime/proxies.ts'
 import { Runtime, type RuntimeOptions } from '../runtime/runtime.ts'
 import { tlsOptions } from '../runtime/tls.ts'
+import { projectWorkerd } from '../runtime/toolchain.ts'
 import { watchNpm } from './ancestors.ts'
 import { banner } from './banner.ts'
 import { claimService, findWrangler, type Owner, startBridge } from './bridge.ts'
@@ -71,6 +72,7 @@ export async function startCluster(
   requested: Options,
   host: Host = { readsStdin: true },
 ): Promise<LocalCluster | undefined> {
+  const binary = projectWorkerd(process.cwd())
   const env = authEnv(process.env)
   const options = { ...requested, service: allowedService(requested, env) }
   const wrangler = options.service === undefined ? undefined : findWrangler(process.cwd())
@@ -89,7 +91,7 @@ export async function startCluster(
   const pids = new Map<string, number>()
   const relativeDir = relative('', data.path) || '.'
   const runtimes = prepare(options, data, ports, env, pids).map(
-    (runtimeOptions) => new Runtime(runtimeOptions),
+    (runtimeOptions) => new Runtime({ ...runtimeOptions, binary }),
   )
   const proxies = options.front ? setUpProxies(options, data, ports, env, runtimes) : null
   if (proxies !== null) await serveProcessMetrics(() => pids.values())
@@ -285,7 +287,7 @@ function prepare(
   ports: Ports,
   env: Readonly<Record<string, string>>,
   pids: Map<string, number>,
-): RuntimeOptions[] {
+): Omit<RuntimeOptions, 'binary'>[] {
   const regions = allMembers(data).map(({ region }) => region)
   const distances = options.rtt === undefined ? null : readDistances(options.rtt, regions)
   const worker = bundle(

@@ -22,6 +22,7 @@ import { METRICS, serveProcessMetrics } from '../runtime/process-metrics.ts'
 import { GRPC_SECRET, shutDown } from '../runtime/proxies.ts'
 import { Runtime } from '../runtime/runtime.ts'
 import { tlsOptions } from '../runtime/tls.ts'
+import { ownWorkerd } from '../runtime/toolchain.ts'
 import { connectionOptions, serveClients } from './clients.ts'
 import { type BootstrapRecord, MEMBER_DIR, type MemberDir, openMemberDir } from './data.ts'
 import { FlagError, type Flags } from './flags.ts'
@@ -215,6 +216,8 @@ function prepare(
   const configFile = writeRunFile(path, 'member.capnp', config)
   return new Runtime({
     name: 'the member',
+    // A server must not run code from the directory in which it happens to start.
+    binary: ownWorkerd(),
     autoRestart: true,
     configFile,
     socketFiles: sockets.map(({ address }) =>

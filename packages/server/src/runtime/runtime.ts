@@ -2,7 +2,6 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { rmSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import { dirname } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
@@ -13,6 +12,8 @@ import { BACKUPS_SERVICE, DATA_SERVICE, WATCH_HEADER, WATCH_KEY, WATCH_SOCKET } 
 export interface RuntimeOptions {
   /** The name of the process in log messages. */
   readonly name: string
+  /** The path of the workerd binary. */
+  readonly binary: string
   /** Whether to restart workerd when it exits. */
   readonly autoRestart: boolean
   readonly configFile: string
@@ -181,6 +182,7 @@ function terminate(incarnation: Incarnation): void {
 
 function spawnWorkerd({
   name,
+  binary,
   configFile,
   experimental,
   socketFiles,
@@ -193,8 +195,6 @@ function spawnWorkerd({
   onStart,
 }: RuntimeOptions): Incarnation {
   for (const file of socketFiles) rmSync(file, { force: true })
-  const require = createRequire(import.meta.url)
-  const workerd = require('workerd').default as string
   const args = ['serve', '--control-fd=3', `--directory-path=${DATA_SERVICE}=${dataPath}`]
   if (experimental) args.push('--experimental')
   args.push(`--directory-path=${BACKUPS_SERVICE}=${backupsPath}`, configFile)
@@ -202,7 +202,7 @@ function spawnWorkerd({
   // Detach the child so that Ctrl-C reaches only this process, which can then shut down gracefully.
   const guard = spawn(
     '/bin/sh',
-    [fileURLToPath(new URL('guard.sh', import.meta.url)), workerd, ...args],
+    [fileURLToPath(new URL('guard.sh', import.meta.url)), binary, ...args],
     {
       stdio: ['pipe', 'pipe', 'pipe', 'pipe', lock],
       detached: true,

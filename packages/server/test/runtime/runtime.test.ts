@@ -62,6 +62,7 @@ afterEach(() => void vi.useRealTimers().restoreAllMocks())
 function create(options: Partial<RuntimeOptions> = {}): Runtime {
   return new Runtime({
     name: 'workerd',
+    binary: 'workerd',
     autoRestart: true,
     configFile: 'run/workerd.capnp',
     socketFiles: [],
