@@ -33,7 +33,7 @@ export function clusterOptions(args: readonly string[], project?: Project): Opti
     process.stdout.write(HELP)
     return null
   } catch (error) {
-    if (error instanceof OptionError) exitWith('quorate', error)
+    if (error instanceof OptionError || error instanceof DataDirError) exitWith('quorate', error)
     throw error
   }
 }

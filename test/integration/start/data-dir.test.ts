@@ -127,6 +127,10 @@ describe.concurrent('a failed start does not bootstrap a cluster', () => {
     ['an unknown --rtt location', ['--rtt', 'world:nowhere']],
     ['a missing main module', ['--entry', 'nowhere.ts']],
     ['a main module without members', ['--entry', 'packages/server/src/cluster/log-filter.ts']],
+    [
+      'a Worker that throws, in separate processes',
+      ['--separate', '--entry', 'test/integration/start/throws.worker.ts'],
+    ],
     ['an invalid name in --leaders', ['--leaders', 'm1,M 1']],
   ] as const)('%s', async ([, flags], { dir }) => {
     await expectNoBootstrap(dir, flags)

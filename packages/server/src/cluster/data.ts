@@ -1,11 +1,10 @@
 /**
  * The data directory of a local cluster, which records its initial members and holds their data.
  */
-import { renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs'
+import { renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { replicaName, replicaRegionsProblem } from '../../../../src/cluster/replicas.ts'
 import {
-  BOOTSTRAP_FILE,
   DataDirError,
   damagedRecordError,
   GITIGNORE,
@@ -14,7 +13,7 @@ import {
   ONE_MEMBER_FORMAT,
   PRIVATE_FILE_MODE,
   readBootstrapFile,
-  TLS_DIR,
+  STORES,
   writeBootstrapFile,
 } from '../runtime/data-dir.ts'
 import {
@@ -88,44 +87,29 @@ export function allMembers({
 
 /** Returns the storage directory of a member's process, or of the shared process if null. */
 export function objectsDir({ path }: DataDir, member: string | null): string {
-  return makeDir(path, member === null ? 'objects' : join('members', member))
+  const [shared, separate] = STORES
+  return makeDir(path, member === null ? shared : join(separate, member))
 }
 
 /**
- * Writes the bootstrap record. Nothing else is written before this record. If a start is rejected
- * earlier, the user can therefore still start again with different settings.
+ * Marks the directory as ours, before anything else is written to it. Until `confirmDataDir`, or
+ * until a member stores data, another start may still choose different settings.
  */
-export function initDataDir({
-  path,
-  initialMembers,
-  replicas,
-  separate,
-  hadCluster,
-}: DataDir): void {
-  if (hadCluster) return
-  writeBootstrapFile(path, {
-    format: separate ? SEPARATE_FORMAT : FORMAT,
-    initialMembers,
-    ...(replicas.length > 0 && { replicas }),
-  })
+export function initDataDir(data: DataDir): void {
+  if (data.hadCluster) return
+  writeBootstrapFile(data.path, { ...recordOf(data), pending: true })
   // The directory may be inside an app's repository, and should not be committed.
-  writeFileSync(join(path, GITIGNORE), '*\n', { mode: PRIVATE_FILE_MODE })
+  writeFileSync(join(data.path, GITIGNORE), '*\n', { mode: PRIVATE_FILE_MODE })
 }
 
-/** Undoes `initDataDir` after a failed start, unless a member has already stored data. */
-export function rollBackDataDir(data: DataDir): void {
-  const { path, separate, hadCluster } = data
-  if (hadCluster) return
-  const memberDirs = separate
-    ? [...allMembers(data).map(({ name }) => join('members', name)), 'members']
-    : []
-  try {
-    for (const name of ['run', TLS_DIR]) rmSync(join(path, name), { recursive: true, force: true })
-    for (const name of ['objects', 'backups', ...memberDirs]) rmdirSync(join(path, name))
-  } catch {
-    return
-  }
-  for (const name of [GITIGNORE, BOOTSTRAP_FILE]) rmSync(join(path, name), { force: true })
+/** Fixes the settings of a new cluster, once it has started. */
+export function confirmDataDir(data: DataDir): void {
+  if (!data.hadCluster) writeBootstrapFile(data.path, recordOf(data))
+}
+
+function recordOf({ initialMembers, replicas, separate }: ClusterLayout): object {
+  const format = separate ? SEPARATE_FORMAT : FORMAT
+  return { format, initialMembers, ...(replicas.length > 0 && { replicas }) }
 }
 
 function createInitialMembers(count: number, regions: readonly string[]): InitialMember[] {

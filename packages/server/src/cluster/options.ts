@@ -1,7 +1,6 @@
 /** The options of `npm start`. Flags override environment variables, which override defaults. */
 
-import { existsSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
@@ -14,7 +13,7 @@ import {
 import { parseRetention, RetentionError } from '../../../../src/member/background/retention.ts'
 import { parseLeaderPreference } from '../../../../src/member/leadership/placement.ts'
 import { flagOf, SETTINGS } from '../../../../src/member/settings.ts'
-import { BOOTSTRAP_FILE } from '../runtime/data-dir.ts'
+import { readBootstrapFile } from '../runtime/data-dir.ts'
 import type { TlsFlags } from '../runtime/tls.ts'
 
 export interface Options {
@@ -185,7 +184,7 @@ export function parseOptions(
   const dataDir = pick('data-dir', 'DATA_DIR')?.text ?? project?.defaultDataDir() ?? '.quorate'
   if (dataDir === '') throw new OptionError('--data-dir must not be empty')
   // In a new cluster of `quorate dev`, members can be killed individually.
-  const prefersSeparate = project && !flags.together && !existsSync(join(dataDir, BOOTSTRAP_FILE))
+  const prefersSeparate = project && !flags.together && readBootstrapFile(dataDir) === undefined
   const members = pick('members', 'MEMBERS')
   const count = members && integer(members, 1, MAX_MEMBERS)
   const regions = pick('regions', 'REGIONS')

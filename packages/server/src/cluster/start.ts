@@ -25,12 +25,12 @@ import { banner } from './banner.ts'
 import { claimService, findWrangler, type Owner, startBridge } from './bridge.ts'
 import {
   allMembers,
+  confirmDataDir,
   type DataDir,
   initDataDir,
   objectsDir,
   openDataDir,
   removeMembers,
-  rollBackDataDir,
   writeMembers,
 } from './data.ts'
 import { readFaultCommands, serveFaultCommands } from './fault-commands.ts'
@@ -112,7 +112,7 @@ export async function startCluster(
   if (!isServed) {
     if (!stopping) {
       await Promise.all(runtimes.map((runtime) => runtime.stop()))
-      rollBackDataDir(data)
+      removeMembers(data.path)
       await choosePorts(
         ports.common,
         data.initialMembers.map((initialMember) => initialMember.name),
@@ -131,6 +131,7 @@ export async function startCluster(
   if (wrangler !== undefined && options.service !== undefined && !stopping)
     if (!(await startBridge(wrangler, options.service, data.path, bindingKey))) await stop(1)
   if (stopping) return
+  confirmDataDir(data)
   const authRequired = 'QUORATE_ROOT_PASSWORD' in env
   const mode = { ...options, authRequired, isBrief: !host.readsStdin }
   process.stdout.write(banner(data, ports, pids, relativeDir, mode))
@@ -217,7 +218,6 @@ function setUpProxies(
   try {
     return createProxies(ports, data, { tls: tlsOptions(data.path, tls), secret }, runtimes)
   } catch (error) {
-    rollBackDataDir(data)
     const detail = error instanceof Error ? error.message : error
     throw new OptionError(`cannot set up TLS: ${detail}`)
   }

@@ -1,8 +1,7 @@
 /** The data directory of a self-hosted member, and the record of its first start. */
-import { existsSync, readdirSync } from 'node:fs'
 import { open, rename } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { ONE_MEMBER_FORMAT, readBootstrapFile, writeBootstrapFile } from '../runtime/data-dir.ts'
+import { hasDatabase, ONE_MEMBER_FORMAT, readBootstrapFile, writeBootstrapFile } from '../runtime/data-dir.ts'
 import { FlagError } from './flags.ts'
 import type { InitialMember } from './urls.ts'
 
@@ -44,10 +43,9 @@ export function openMemberDir(
     throw new FlagError(
       `${path} belongs to a cluster created by npm start. To migrate its keys, save a snapshot and pass it to --initial-snapshot`,
     )
-  const members = join(path, MEMBER_DIR)
   // Use the existing record only if a member was actually created. An earlier start may have failed
   // before that, for example because a port was in use.
-  if (existing !== undefined && existsSync(members) && readdirSync(members).length > 0)
+  if (existing !== undefined && hasDatabase(join(path, MEMBER_DIR)))
     return { path, lock, bootstrap: existing as unknown as BootstrapRecord }
   const bootstrap = newMember()
   writeBootstrapFile(path, { format: ONE_MEMBER_FORMAT, ...bootstrap })

@@ -10,6 +10,7 @@ import {
   statSync,
 } from 'node:fs'
 import { join } from 'node:path'
+import { DATABASE } from '../runtime/data-dir.ts'
 import { MEMBER_DIR, replaceFile } from './data.ts'
 import type { Log } from './log.ts'
 import type { Position } from './position.ts'
@@ -17,8 +18,6 @@ import type { Position } from './position.ts'
 const RECORD = 'position.json'
 /** The subdirectory in which workerd stores the objects of the member class. */
 const OBJECTS_DIR = join(MEMBER_DIR, 'quorate-QuorateMember')
-/** Matches the member's database file and SQLite's companion files, such as -wal and -shm. */
-const DATABASE = /^[0-9a-f]{64}\.sqlite/
 /** After this many failures in a row the member exits instead of retrying. */
 const MAX_FAILURES = 10
 /** Failures more than this many milliseconds apart do not count as consecutive. */

@@ -14,18 +14,22 @@ import {
   writeFileSync,
   writeSync,
 } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 
 /** The format of a self-hosted member's directory. Formats 1 and 2 are in cluster/data.ts. */
 export const ONE_MEMBER_FORMAT = 3
-export const BOOTSTRAP_FILE = 'quorate.json'
+const BOOTSTRAP_FILE = 'quorate.json'
 const LOCK = 'lock'
 export const GITIGNORE = '.gitignore'
 /** A root-owned directory that exists if the data directory is the root of a file system. */
 const LOST_AND_FOUND = 'lost+found'
 /** The subdirectory for the certificate that `--auto-tls` creates. */
 export const TLS_DIR = 'tls'
+/** The subdirectories for a local cluster's members, if they share a process and if they do not. */
+export const STORES = ['objects', 'members'] as const
+/** Matches a member's database file and SQLite's companion files, such as -wal and -shm. */
+export const DATABASE = /^[0-9a-f]{64}\.sqlite/
 const LOCK_TIMEOUT_MS = 1500
 /**
  * As in etcd, only the owner can access the directory, because it holds keys, values, password
@@ -156,7 +160,10 @@ function checkNoForeignFiles(path: string, allowsDotfiles: boolean): void {
   )
 }
 
-/** Returns the record of the directory's first start, or undefined if there is none. */
+/**
+ * Returns the record of the directory's first start, or undefined if there is none. A record that
+ * is still `pending` counts only if a member has stored data, so a failed start needs no cleanup.
+ */
 export function readBootstrapFile(path: string): Readonly<Record<string, unknown>> | undefined {
   let text: string
   try {
@@ -179,7 +186,15 @@ export function readBootstrapFile(path: string): Readonly<Record<string, unknown
     throw new DataDirError(
       `${path} was written by a prerelease version. To use it, rename "founders" to "initialMembers" in ${BOOTSTRAP_FILE}, and remove --force-new-cluster if it is set.`,
     )
+  if ('pending' in record && !STORES.some((name) => hasDatabase(join(path, name)))) return undefined
   return record as Readonly<Record<string, unknown>>
+}
+
+/** Reports whether workerd has created a member's database in `dir`, or below it. */
+export function hasDatabase(dir: string): boolean {
+  if (!existsSync(dir)) return false
+  const paths = readdirSync(dir, { recursive: true, encoding: 'utf8' })
+  return paths.some((path) => DATABASE.test(basename(path)))
 }
 
 export function damagedRecordError(path: string): DataDirError {
