@@ -244,6 +244,7 @@ export function normalizeOutput({ output }: StepResult, step: Step, side: Side):
 
 /** Returns the lines on stderr, without etcdctl's log lines. */
 export function errorLines({ errors }: StepResult, side: Side): string[] {
-  const lines = errors.split('\n').filter((line) => line !== '' && !line.startsWith('{"level"'))
+  // Only quorate names the target of a write.
+  const lines = errors.split('\n').filter((line) => !/^($|\{"level"|Target: )/.test(line))
   return lines.map((line) => line.replaceAll(side.saved.get('dir') ?? '', 'DIR'))
 }

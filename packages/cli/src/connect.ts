@@ -64,12 +64,12 @@ export function baseUrl(endpoint: string): string {
   return endpoint.replace(/(?<!\/)(\/members\/[^/]+)?\/*$/, '')
 }
 
-/** Throws if a profile's password would be sent anywhere but the profile's own URL. */
+/** Throws if a saved password would be sent anywhere but its login's own URL. */
 export function checkSavedLogin(urls: readonly string[], { savedLogin, password }: Globals): void {
   if (password === undefined || password !== savedLogin?.password) return
   const other = urls.find((url) => !`${url}/`.startsWith(`${savedLogin.url}/`))
   if (other === undefined) return
-  const message = `the profile's password is only for ${savedLogin.url}, not for ${other}`
+  const message = `the saved password is only for ${savedLogin.url}, not for ${other}`
   throw new CommandError(message, EXIT.badArguments, 'Use --endpoints and --user instead.')
 }
 
@@ -91,7 +91,7 @@ export function endpointUrls(globals: Globals): readonly string[] {
 
 /**
  * Returns a `fetch` that applies the TLS flags, and sends the service token. The token is never
- * sent unencrypted to another machine, and a profile's token goes only to the profile's URL.
+ * sent unencrypted to another machine, and a saved token goes only to its login's URL.
  */
 export function fetchFor(globals: Globals): ReturnType<typeof fetchWith> {
   const send = fetchWith(tlsOptions(globals))

@@ -96,12 +96,12 @@ function codeFor(error: QuorateError, fallback: number): number {
 
 function adviceFor(error: QuorateError): string | undefined {
   if (hasReason(error, 'userEmpty'))
-    return 'The cluster requires authentication. Use --user NAME:PASSWORD, set QUORATE_API_KEY, or save a profile with "quorate login".'
+    return 'The cluster requires authentication. Use --user NAME:PASSWORD, set QUORATE_API_KEY, or run "quorate login" and use --env.'
   if (hasReason(error, 'invalidAuthToken'))
     return 'An API key works only in its own cluster, and until it is revoked. Check --cluster-name, and "quorate api-key list".'
   if (hasReason(error, 'invalidApiKeyName', 'apiKeyNotFound'))
     return 'A name is a label, not the key itself. "quorate api-key list" shows the names in use.'
-  if (hasReason(error, 'apiKeyForbidden')) return 'Use --user or --profile for this command.'
+  if (hasReason(error, 'apiKeyForbidden')) return 'Use --user or a saved login for this command.'
   if (error.code === 'PERMISSION_DENIED')
     return 'Check the permissions with "quorate user get NAME" and "quorate role get ROLE".'
   if (hasReason(error, 'invalidValue'))

@@ -1,14 +1,15 @@
 /** The global flags and their environment variables: etcdctl's, plus Quorate's own. */
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { CommandError, EXIT } from './errors.ts'
+import type { Login } from './logins.ts'
 import { FORMATS, type Format } from './output/format.ts'
-import type { Profile } from './profiles.ts'
 
 export interface Globals {
   readonly endpoints: readonly string[]
-  readonly profile?: string
-  /** The selected profile's URL, and the secrets that may be sent only there. */
-  readonly savedLogin?: Profile
+  /** Each `--env`. Only `init` accepts several, so use `environmentFlag`. */
+  readonly env?: readonly string[]
+  /** The target's login, whose secrets may be sent only to its URL. */
+  readonly savedLogin?: Login
   readonly clusterName?: string
   readonly user?: string
   readonly password?: string
@@ -45,7 +46,21 @@ const SECURE = [
 
 const DEFAULT_ENDPOINTS: readonly string[] = ['127.0.0.1:2379']
 
+/**
+ * The default timeout, in milliseconds. The client abandons an attempt after a third of it. With
+ * etcdctl's 5 seconds, that is before the edge fails over from a stalled member.
+ */
+const TIMEOUT_MS = 15_000
+
 export function addGlobals(program: Command): Command {
+  program
+    .option(
+      '-e, --env <name>',
+      'environment to act on, or "local" (default: CLOUDFLARE_ENV, or else local)',
+      (name, before: readonly string[] = []) => [...before, name],
+    )
+    .addOption(new Option('--profile [name]').hideHelp())
+    .on('option:profile', () => rejectProfile('--profile', '--env'))
   const options = [
     new Option('--endpoints <urls>', 'comma-separated cluster URLs')
       .argParser((text, before: readonly string[]) => [
@@ -53,7 +68,6 @@ export function addGlobals(program: Command): Command {
         ...text.split(',').map((item) => item.trim()),
       ])
       .default(DEFAULT_ENDPOINTS, DEFAULT_ENDPOINTS.join()),
-    new Option('--profile <name>', 'profile saved by "quorate login"'),
     new Option('--cluster-name <name>', 'name of the cluster, if the deployment has several'),
     new Option('--user <name[:password]>', 'username[:password] for authentication'),
     new Option('--password <password>', 'password for authentication, if not in --user'),
@@ -64,7 +78,7 @@ export function addGlobals(program: Command): Command {
     new Option('--hex', 'print byte strings and IDs in hexadecimal'),
     new Option('--command-timeout <time>', 'timeout for each request')
       .argParser(parseDuration)
-      .default(5000, '5s, or 15s for config'),
+      .default(TIMEOUT_MS, '15s'),
     new Option('--cacert <file>', "CA bundle to verify the server's certificate"),
     new Option('--cert <file>', 'TLS client certificate'),
     new Option('--key <file>', 'TLS client key'),
@@ -81,6 +95,22 @@ export function addGlobals(program: Command): Command {
     program.addOption(isSet ? option.env(variable) : option)
   }
   return program
+}
+
+/** Ignoring a profile would send a change that is meant for production to the local cluster. */
+export function rejectProfile(old: string, replacement: string): never {
+  throw new CommandError(
+    `${old} has been replaced by ${replacement}`,
+    EXIT.badArguments,
+    `Save the login again in your project: quorate login <url> --env <name>`,
+  )
+}
+
+/** Returns the value of `--env`. Throws if it has several. */
+export function environmentFlag(command: Command): string | undefined {
+  const [name, other] = new Set(globalsOf(command).env)
+  if (other === undefined) return name
+  throw new CommandError(`--env is both "${name}" and "${other}". Use one.`, EXIT.badArguments)
 }
 
 function formatOption(): Option {
@@ -136,7 +166,8 @@ export async function discover(program: Command): Promise<void> {
       `no SRV records for ${services.join(' or ')} found in ${domain}`,
       EXIT.badArguments,
     )
-  program.setOptionValue('endpoints', endpoints)
+  const source = program.getOptionValueSource('discoverySrv') ?? 'cli'
+  program.setOptionValueWithSource('endpoints', endpoints, source)
 }
 
 export function globalsOf(command: Command): Globals {

@@ -18,7 +18,7 @@ const FEATURED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     init: 'Add Quorate to the Worker in this directory',
     dev: 'Run a local cluster',
     deploy: 'Deploy Quorate to your Cloudflare account',
-    login: 'Save the URL and password of a deployment as a profile',
+    login: 'Save the URL and password of a deployment',
     doctor: 'Check your project and cluster for problems',
   },
 }
@@ -49,7 +49,7 @@ ${others.join('\n')}
 
 Common options:
   --endpoints <urls>        Cluster URLs (default: 127.0.0.1:2379)
-  --profile <name>          Profile saved by "quorate login"
+  -e, --env <name>          Environment, such as production (default: local)
   -w, --write-out <format>  Output format, such as json or table
 
 Run "quorate help <command>" for a command's options and examples.

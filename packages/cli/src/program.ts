@@ -5,7 +5,8 @@
  *    commander, adds examples with `example(…)`, and sets the action.
  * 2. Add it to `COMMANDS` below, under its help heading. The file is loaded only when the command
  *    runs, so it can use top-level imports freely.
- * 3. Run `npm run generate` to add its help to docs/reference/cli.md.
+ * 3. If it only reads, or needs no cluster, say so in target.ts. Otherwise, it names its target.
+ * 4. Run `npm run generate` to add its help to docs/reference/cli.md.
  *
  * An action gets a client from `connect(command)` (connect.ts) and prints its result with
  * `show(command, output)` (output/show.ts), which handles `--write-out`. It throws a `CommandError`
@@ -14,9 +15,8 @@
 import { Command, CommanderError, type Option } from 'commander'
 import manifest from '../../../package.json' with { type: 'json' }
 import { checkText, EXIT } from './errors.ts'
-import { addGlobals, discover, parseBoolean } from './globals.ts'
+import { addGlobals, parseBoolean, rejectProfile } from './globals.ts'
 import { overview } from './overview.ts'
-import { applyProfile } from './profiles.ts'
 
 /** `loadAll` returns the program with every command, which shell completion needs. */
 type Load = () => Promise<{ register(program: Command, loadAll: () => Promise<Command>): void }>
@@ -79,7 +79,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
     migrate: () => import('./commands/migrate.ts'),
   },
   'Authentication:': {
-    profile: () => import('./commands/profile.ts'),
+    logout: () => import('./commands/logout.ts'),
     auth: () => import('./commands/auth.ts'),
     user: () => import('./commands/user.ts'),
     role: () => import('./commands/role.ts'),
@@ -113,7 +113,10 @@ export async function run(argv: readonly string[]): Promise<void> {
     // `help lease grant` is `lease grant --help`.
     const words = argv[0] === 'help' && argv.length > 1 ? [...argv.slice(1), '--help'] : argv
     const { operands } = addGlobals(new Command().exitOverride()).parseOptions([...words])
-    const program = await programWith(operands[0])
+    if (process.env.QUORATE_PROFILE) rejectProfile('QUORATE_PROFILE', '--env and CLOUDFLARE_ENV')
+    const program = (await programWith(operands[0])).hook('preAction', async (_, command) =>
+      (await import('./target.ts')).beforeCommand(command),
+    )
     if (words.includes('--all')) program.addHelpText('after', FULL_HELP_FOOTER)
     else program.helpInformation = () => overview(program.description(), GROUPS)
     const args = withPlainFlags(program, words)
@@ -141,8 +144,6 @@ export async function programWith(name?: string): Promise<Command> {
         .helpGroup('Other commands:'),
     )
     .exitOverride()
-    .hook('preAction', applyProfile)
-    .hook('preAction', discover)
     // List only the first sentence of each description. The command's own help has the rest.
     .configureHelp({
       optionDescription,

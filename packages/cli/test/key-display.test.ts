@@ -117,7 +117,9 @@ test('a diff shows changed lines, and notes a missing final newline', () => {
     '@@ -1,4 +1,4 @@\n {\n   "a": 1,\n-  "b": 2\n+  "b": 3\n }\n',
   )
   expect(diff('a', 'a')).toBe('')
-  expect(diff(undefined, 'a')).toBe('@@ -1,0 +1,1 @@\n+a\n')
+  expect(diff(undefined, 'a')).toBe('    (none) → a\n')
+  expect(diff('20', '-90')).toBe('    20 → -90\n')
+  expect(diff('a', '')).toBe('    a → (empty)\n')
   expect(diff('a', 'a\n')).toMatch(/^-a\n\\ No newline at end of file\n\+a$/m)
   expect(diff('{"a":1}', '{ "a":1 }')).toMatch(/differ only in formatting/)
 })

@@ -65,8 +65,6 @@ test('every command in the documentation parses', async () => {
 async function createParser(): Promise<(line: string) => Promise<string>> {
   let name = ''
   const program = await programWith()
-  // The profiles that the pages name do not exist here.
-  program.on('option:profile', () => program.setOptionValue('profile', undefined))
   for (const command of leafCommands(program)) {
     command.exitOverride()
     command.action(() => {

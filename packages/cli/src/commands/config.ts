@@ -24,20 +24,10 @@ it only if it does no harm. The app must serve requests with config.run. The com
 rollout, and exits with 0 once a promotion has settled, or with 6 after an abort. Ctrl+C only stops
 following it.`
 
-/**
- * The default timeout, in milliseconds. The client abandons an attempt after a third of it. With
- * etcdctl's 5 seconds, that is before the edge fails over from a stalled member.
- */
-const TIMEOUT_MS = 15_000
-
 export function register(program: Command): void {
   const config = program
     .command('config')
     .description('Read, change and review typed configuration.')
-    .hook('preAction', () => {
-      if (program.getOptionValueSource('commandTimeout') === 'default')
-        program.setOptionValue('commandTimeout', TIMEOUT_MS)
-    })
   const define: Define = (name, description, ...examples) =>
     example(config.command(name), ...examples.map((args) => `quorate config ${name} ${args}`))
       .description(prose(description))
@@ -78,6 +68,7 @@ ${ROLLOUT}`,
   example(
     config.command('publish'),
     'quorate config publish',
+    'quorate config publish -- wrangler deploy --env staging',
     'quorate config publish shop/ --dry-run',
     'quorate config publish shop/ shop.schema.json',
   )
@@ -85,8 +76,15 @@ ${ROLLOUT}`,
       prose(`Publish the schemas in quorate.config.ts, so that the cluster rejects invalid values.
 
 It shows the fields that change, and names those that the cluster cannot check fully. It fails if a
-stored value is invalid. Valibot needs the package @valibot/to-json-schema.`),
+stored value is invalid. Valibot needs the package @valibot/to-json-schema.
+
+A command after "--" runs once the schemas are published. The target is then the deployment that the
+command's --env names, or else the top level's, and never the local cluster. A configuration that is
+new to the cluster first gets the values of its values file. If the command has --dry-run, only the
+definitions are checked, and no login is needed.`),
     )
+    .usage('[options] [prefix] [file] [-- command...]')
+    .allowExcessArguments()
     .argument('[prefix]', 'prefix of one configuration, such as shop/ (default: all)')
     .argument('[file]', 'JSON Schema file to publish instead of the definition')
     .option('--dry-run', 'check the schema and show the changes without publishing it')

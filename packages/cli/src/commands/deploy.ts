@@ -38,15 +38,16 @@ import {
   withWorker,
 } from '../deploy/worker.ts'
 import { CommandError, EXIT } from '../errors.ts'
-import { type Globals, globalsOf } from '../globals.ts'
+import { environmentFlag, type Globals, globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
+import { type Login, readLogin, saveLogin } from '../logins.ts'
 import { shellWord } from '../output/shell.ts'
 import { show, write } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
 import { jurisdictionOption, placementEnv, printWarnings, warnAboutRegions } from '../placement.ts'
 import { APP_USER, DEFAULT_SERVICE, serviceEntry } from '../project/binding.ts'
-import { environmentOption } from '../project/environment.ts'
-import { deploymentOf } from '../project/local.ts'
+import { type Deployment, defaultWorker, findDeployment, isProduction, LOCAL, selectedEnvironment, workerAt } from '../project/deployment.ts'
+import { isProductionName } from '../project/environment.ts'
 import { usageError } from '../ranges.ts'
 import { checkReplicaRegions } from '../replicas.ts'
 
@@ -56,7 +57,6 @@ interface DeployOptions {
   readonly keepWarm?: string
   readonly jurisdiction?: string
   readonly name?: string
-  readonly env?: string
   readonly appUser?: string | true
   readonly dryRun?: boolean
 }
@@ -65,6 +65,11 @@ interface DeployOptions {
 interface Plan {
   readonly globals: Globals
   readonly name: string
+  readonly deployment: Deployment
+  /** The environment's saved login, if it is for this Worker. */
+  readonly login: Login | undefined
+  /** Whether this is the Worker that `--env` should reach, so that its login may be saved. */
+  readonly isEnvironmentWorker: boolean
   /** The app's Wrangler environment. Empty for the top level. */
   readonly environment: string
   /** The `account_id` of that environment. A service binding works only within one account. */
@@ -87,9 +92,12 @@ interface DeployResult {
   readonly url: string | undefined
   /** The root password, if this run set it. */
   readonly password?: string | undefined
+  /** Whether the environment has a saved login for this Worker. */
+  readonly isSaved: boolean
   readonly notes: readonly string[]
 }
 
+const ENVIRONMENT = 'QUORATE_ENVIRONMENT'
 const MIN_ROOT_PASSWORD_CHARS = 8
 /** How long to wait for a new workers.dev hostname to propagate. */
 const PROPAGATION_MS = 180_000
@@ -103,6 +111,7 @@ export function register(program: Command): void {
       prose(`Deploy Quorate to your Cloudflare account with wrangler.
 
 The first run creates the Worker, its root password, the cluster, and a user for service bindings.
+It saves root's login for --env. A project's top level is called production.
 
 Later runs replace only the code. They keep variables, secrets, bindings, crons, routes, workers.dev
 and all users. To also create a missing cluster or user, pass --endpoints and --password.`),
@@ -123,7 +132,6 @@ and all users. To also create a missing cluster or user, pass --endpoints and --
       checkKeepWarm,
     )
     .addOption(jurisdictionOption())
-    .addOption(environmentOption("the app's Wrangler environment to deploy Quorate for"))
     .option(
       '--name <name>',
       `name of the Worker (default: the service that the app binds to, or ${DEFAULT_SERVICE}[-<env>])`,
@@ -135,6 +143,7 @@ and all users. To also create a missing cluster or user, pass --endpoints and --
     .option('--dry-run', 'print the steps without running them')
     .action(async (options: DeployOptions) => {
       const plan = buildPlan(command, options)
+      warn(`Target: ${plan.deployment.key.env} (the Worker ${plan.name})\n`)
       if (options.dryRun) {
         warnAboutRegions(configuredRegions(initialVariables(plan)))
         return write(formatSteps(plan))
@@ -144,9 +153,10 @@ and all users. To also create a missing cluster or user, pass --endpoints and --
         return deployed === null ? create(worker, plan) : update(worker, deployed, plan)
       })
       const { name, cluster, binding } = plan
+      const { url, password, notes } = result
       show(command, {
         simple: () => formatResult(plan, result),
-        json: () => ({ ...result, name, cluster, binding }),
+        json: () => ({ url, password, notes, name, cluster, binding }),
       })
     })
   example(
@@ -163,13 +173,22 @@ function splitList(text: string): string[] {
 
 function buildPlan(command: Command, options: DeployOptions): Plan {
   const { regions, replicas, jurisdiction, keepWarm, appUser } = options
-  const target = deploymentOf(options)
-  const { name } = target
+  const selected = selectedEnvironment(environmentFlag(command))
+  if (selected === LOCAL) throw usageError('to run the local cluster, use: quorate dev')
+  const deployment = findDeployment(selected)
+  const { key, environment, account, service, isEmbedded } = deployment
+  const saved = readLogin(key)
+  const used = isEmbedded ? undefined : (service ?? saved?.service)
+  const name = options.name ?? used ?? defaultWorker(deployment)
+  const target = {
+    ...{ name, deployment, environment, account },
+    isProduction: isProduction(deployment, name),
+    login: saved?.service === name ? saved : undefined,
+    // Quorate's own repository looks like an app that embeds a cluster.
+    isEnvironmentWorker: isEmbedded ? name === key.app : used ? name === used : !saved,
+  }
   const globals = globalsOf(command)
-  // Otherwise one deployment's password could become the root password of another.
-  if (globals.savedLogin !== undefined)
-    throw usageError('deploy does not use profiles. Omit --profile and unset QUORATE_PROFILE.')
-  const { clusterName: cluster = DEFAULT_CLUSTER } = globals
+  const { clusterName: cluster = deployment.cluster ?? DEFAULT_CLUSTER } = globals
   const password = globals.password ?? /^root:(.*)$/s.exec(globals.user ?? '')?.[1]
   const unknown = regions?.find((item) => !isRegion(item))
   if (unknown !== undefined)
@@ -186,10 +205,9 @@ function buildPlan(command: Command, options: DeployOptions): Plan {
   const binding = serviceEntry(name, appUser === true ? undefined : appUser, cluster)
   // An endpoint from the environment may belong to another deployment.
   const [endpoint = ''] = endpointUrls(globals)
-  const { hostname } = new URL(endpoint)
   const isOwn =
     command.parent?.getOptionValueSource('endpoints') === 'cli' ||
-    (hostname.startsWith(`${name}.`) && hostname.endsWith('.workers.dev'))
+    workerAt(endpoint) === name
   const url = isOwn ? endpoint.replace(/\/$/, '') : undefined
   const wantsUser = appUser !== undefined
   const placement = { regions, replicas, jurisdiction, keepWarm }
@@ -206,8 +224,15 @@ function initialVariables(plan: Plan): Record<string, string> {
   const pin = jurisdiction === '' ? {} : { QUORATE_JURISDICTION: jurisdiction }
   const regions = plan.regions ?? configuredRegions(pin)
   const members = regions.map((_, i) => `m${i + 1}`)
-  const optional = { ...pin, ...replicaVariables(plan), ...keepWarmVariables(plan) }
+  const optional = { ...pin, ...replicaVariables(plan), ...keepWarmVariables(plan), ...environmentVariable(plan) }
   return { QUORATE_MEMBERS: members.join(), QUORATE_REGIONS: regions.join(), ...optional }
+}
+
+/** Names the deployment. If environments share a Worker, production's name takes precedence. */
+function environmentVariable(plan: Plan, current?: string): Record<string, string> {
+  const { env } = plan.deployment.key
+  const isShared = plan.isProduction && !isProductionName(env)
+  return current === undefined ? { [ENVIRONMENT]: isShared ? 'production' : env } : {}
 }
 
 /** Returns the variable that `--replicas` sets. It applies only to the default cluster. */
@@ -242,26 +267,59 @@ async function create(worker: Worker, plan: Plan): Promise<DeployResult> {
   try {
     await setPassword(worker, password)
     if (url === undefined) throw new CommandError('it has no route or workers.dev address')
+    const isSaved = saveRootLogin(plan, url, password)
     const notes = await setUp(worker, { ...plan, wantsUser: true }, url, password, PROPAGATION_MS)
-    return { url, password, notes: [...notes, describeKeepWarm(plan)] }
+    return { url, password, isSaved, notes: [...notes, describeKeepWarm(plan)] }
   } catch (error) {
     throw setupError(error, { ...plan, wantsUser: true }, url, password)
   }
 }
 
-async function update(worker: Worker, deployed: Version, plan: Plan): Promise<DeployResult> {
+/** Returns whether it saved the login. A failure must not hide the password. */
+function saveRootLogin(plan: Plan, url: string, password: string): boolean {
+  if (!plan.isEnvironmentWorker) return false
+  const { key, cluster = DEFAULT_CLUSTER } = plan.deployment
+  const clusterName = plan.cluster === cluster ? undefined : plan.cluster
+  const { serviceToken } = plan.globals
+  try {
+    saveLogin({ ...key, url, service: plan.name, clusterName, user: 'root', password, serviceToken })
+    return true
+  } catch (error) {
+    warn(`Warning: the login was not saved: ${(error as Error).message}\n`)
+    return false
+  }
+}
+
+/** Uses root's saved login for the steps that need the cluster, unless flags give another one. */
+function withLogin(plan: Plan): Plan {
+  const { login, url, password, wantsUser, replicas } = plan
+  const isNeeded = (wantsUser || replicas !== undefined) && (url ?? password) === undefined
+  if (!isNeeded || login?.user !== 'root') return plan
+  const { serviceToken = login.serviceToken } = plan.globals
+  const globals = { ...plan.globals, serviceToken }
+  return { ...plan, globals, url: login.url, password: login.password }
+}
+
+async function update(worker: Worker, deployed: Version, given: Plan): Promise<DeployResult> {
+  const isUnset = !deployed.bindings.some(
+    ({ name, text = 'true' }) => name === SECRET || (name === 'QUORATE_OPEN' && text === 'true'),
+  )
+  // The owner may have left the password unset on purpose, so set it only if one was passed.
+  const plan = isUnset ? given : withLogin(given)
   const { url, password, wantsUser, replicas } = plan
   const canSetUp = url !== undefined && password !== undefined
   if ((wantsUser || replicas !== undefined) && !canSetUp)
     throw usageError(
-      `${wantsUser ? '--app-user' : '--replicas'} needs --endpoints and --password, because the Worker already exists`,
+      `${wantsUser ? '--app-user' : '--replicas'} needs root's saved login, or --endpoints and --password, because the Worker already exists`,
     )
   const env = placementEnv(Object.fromEntries(deployed.bindings.map((b) => [b.name, b.text])))
-  const keepWarm = deployed.bindings.find(({ name }) => name === KEEP_WARM)?.text
+  const textOf = (variable: string) => deployed.bindings.find(({ name }) => name === variable)?.text
+  const keepWarm = textOf(KEEP_WARM)
   const variables = {
     ...changedVariables(env, plan),
     ...replicaVariables(plan, env.QUORATE_REPLICAS),
     ...keepWarmVariables(plan, keepWarm),
+    ...environmentVariable(plan, textOf(ENVIRONMENT)),
   }
   warnAboutRegions(configuredRegions({ ...env, ...variables }))
   warn(
@@ -269,21 +327,17 @@ async function update(worker: Worker, deployed: Version, plan: Plan): Promise<De
   )
   await updateWorker(worker, deployed, variables)
   const notes = ['Updated the code and kept the configuration.', describeKeepWarm(plan, keepWarm)]
-  // The owner may have left the password unset on purpose, so set it only if one was passed.
-  const isUnset = !deployed.bindings.some(
-    ({ name, text = 'true' }) => name === SECRET || (name === 'QUORATE_OPEN' && text === 'true'),
-  )
   if (isUnset && password === undefined)
     notes.push('The Worker has no root password. To set one, run this again with --password.')
   try {
     if (isUnset && password !== undefined) await setPassword(worker, password)
     if (canSetUp)
       notes.push(...(await setUp(worker, plan, url, password, isUnset ? PROPAGATION_MS : 0)))
-    else notes.push('Clusters and users were not checked: that needs --endpoints and --password.')
   } catch (error) {
     throw setupError(error, plan, url, password)
   }
-  return { url, password: isUnset ? password : undefined, notes }
+  const isSaved = isUnset && canSetUp ? saveRootLogin(plan, url, password) : plan.login !== undefined
+  return { url: url ?? plan.login?.url, password: isUnset ? password : undefined, isSaved, notes }
 }
 
 /**
@@ -412,31 +466,32 @@ function setupError(error: unknown, plan: Plan, url = '<url>', password?: string
   )
 }
 
-function formatResult(
-  { name, environment, cluster, binding }: Plan,
-  { url, password, notes }: DeployResult,
-): string {
-  const clusterFlag = cluster === DEFAULT_CLUSTER ? '' : ` --cluster-name ${cluster}`
-  const shell = [
-    `quorate login ${shellWord(url ?? '')} --profile ${environment || name}${clusterFlag}`,
-    `quorate --profile ${environment || name} put hello world`,
-  ]
-  const indented = (text: string) => text.trimEnd().replace(/^/gm, '  ')
+function formatResult(plan: Plan, { url, password, isSaved, notes }: DeployResult): string {
+  const { name, environment, cluster, binding, deployment } = plan
+  const target = `--env ${deployment.key.env}`
   const envFlag = environment && ` --env ${environment}`
+  const isBoundCluster = cluster === (deployment.cluster ?? DEFAULT_CLUSTER)
+  const clusterFlag = isBoundCluster ? '' : ` --cluster-name ${cluster}`
+  const login = `quorate login ${url === undefined ? '<url>' : shellWord(url)} ${target}${clusterFlag}`
   const init = `quorate init --service ${name}${envFlag} --app-user ${binding.props.user}${clusterFlag}`
-  const paragraphs = [
-    [`The Worker ${name} is deployed${url === undefined ? '.' : ` at ${url}`}`, ...notes].join(
-      '\n',
-    ),
+  const steps = [
+    ...(deployment.service === name ? [] : [['Bind your app', init]]),
+    ...(isSaved ? [] : [['Log in', login]]),
+    ['Deploy your app', `npm run deploy${envFlag && ` --${envFlag}`}`],
+    ['Add a colleague', `quorate user allow <name> <prefix> ${target}`],
+    ['Test Quorate', `quorate verify ${target}`],
+  ]
+  const lines = [
+    `The Worker ${name} is deployed${url === undefined ? '.' : ` at ${url}`}`,
+    ...notes,
     ...(password === undefined
       ? []
-      : ['Save the root password below. It is not shown again.', indented(password)]),
-    ...(url === undefined ? [] : ['To use it from a shell:', indented(shell.join('\n'))]),
-    ...(url === undefined
-      ? []
-      : ['To test the deployment:', indented(`quorate --user root verify ${shellWord(url)}`)]),
-    'To bind a Worker in the same account to it, run this in its directory:',
-    indented(init),
+      : [
+          `\n${isSaved ? `The login is saved for ${target}. ` : ''}Keep the root password. It is not shown again:`,
+          `  ${password}`,
+        ]),
+    '\nNext steps:',
+    ...steps.map(([title, command]) => `  ${`${title}:`.padEnd(17)}${command}`),
   ]
-  return `\n${paragraphs.join('\n\n')}\n`
+  return `\n${lines.join('\n')}\n`
 }

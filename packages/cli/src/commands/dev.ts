@@ -8,9 +8,9 @@ import { findTool } from '@quorate/server/toolchain'
 import { type Command, Option } from 'commander'
 import { findProjectFile, loadProject } from '../config/project.ts'
 import { syncProject } from '../config/sync.ts'
+import { environmentFlag } from '../globals.ts'
 import { example } from '../help.ts'
 import { warn } from '../output/terminal.ts'
-import { environmentOption } from '../project/environment.ts'
 import { boundClusterUrl, defaultDataDir, projectSetup } from '../project/local.ts'
 import { withDeferredSignals } from '../signals.ts'
 import { runCommand } from '../spawn.ts'
@@ -35,11 +35,10 @@ export function register(program: Command): void {
     // The server parses its own options and prints its own help.
     .helpOption(false)
     .allowUnknownOption()
-    .addOption(environmentOption('Wrangler environment whose binding to serve'))
     .addOption(new Option('--sync <url>', 'used by this command for its child process').hideHelp())
     .argument('[options...]')
     .addHelpText('after', '\nRun "quorate dev --help" to list the options.')
-    .action(async (_, { env, sync: url }: { readonly env?: string; readonly sync?: string }) => {
+    .action(async (_, { sync: url }: { readonly sync?: string }) => {
       if (url)
         return syncProject(
           connect({ url, session: false, timeout: SYNC_TIMEOUT_MS }),
@@ -49,7 +48,7 @@ export function register(program: Command): void {
       const end = process.argv.indexOf('--')
       const app = end < 0 ? [] : process.argv.slice(end + 1)
       const own = command.args.slice(0, command.args.length - app.length)
-      return runDev(own.at(-1) === '--' ? own.slice(0, -1) : own, app, env)
+      return runDev(own.at(-1) === '--' ? own.slice(0, -1) : own, app, environmentFlag(command))
     })
   example(
     command,

@@ -5,7 +5,7 @@ import { configuredRegions } from '../../../../src/cluster/regions.ts'
 import { KEEP_WARM_OFF } from '../../../../src/cluster/warm-clusters.ts'
 import { KEEP_WARM } from '../deploy/keep-warm.ts'
 import { CommandError } from '../errors.ts'
-import { globalsOf } from '../globals.ts'
+import { environmentFlag, globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { paintFor } from '../output/terminal.ts'
@@ -26,7 +26,6 @@ import {
   type Environment,
   environmentNames,
   environmentOf,
-  environmentOption,
   isProductionName,
   selectedName,
 } from '../project/environment.ts'
@@ -39,7 +38,6 @@ interface InitOptions {
   readonly config?: string
   readonly service?: string | true
   readonly appUser?: string
-  readonly env?: string
   readonly yes?: boolean
 }
 
@@ -65,14 +63,13 @@ binds to a deployment of its own, such as quorate-staging.`),
       '--app-user <name>',
       `the user that the --service binding acts as (default: ${APP_USER})`,
     )
-    .addOption(environmentOption('set up only this environment, and add it if it is missing'))
     .option('-c, --config <file>', 'path to the wrangler configuration file')
     .option('-y, --yes', 'skip the confirmation prompt')
-    .action(async ({ service, appUser, env, config: file, yes = false }: InitOptions) => {
+    .action(async ({ service, appUser, config: file, yes = false }: InitOptions) => {
       if (appUser !== undefined && !service) throw usageError('--app-user requires --service')
       const config = findConfig(process.cwd(), file)
       const { clusterName } = globalsOf(command)
-      const selected = selectedName(process.cwd(), env)
+      const selected = selectedName(process.cwd(), environmentFlag(command))
       const names = selected === undefined ? environmentNames(config) : [selected]
       const options = { service, appUser, clusterName, isExact: selected !== undefined }
       const edits = configEdits(config, names, (current, environment) =>

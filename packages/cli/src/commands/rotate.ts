@@ -1,15 +1,15 @@
 import type { Command } from 'commander'
-import { endpointUrls } from '../connect.ts'
+import { baseUrl, endpointUrls } from '../connect.ts'
 import { type ClusterResult, checkWorker, revokeOldPassword } from '../deploy/rotate.ts'
 import { deployedVersion, generatePassword, setPassword, withWorker } from '../deploy/worker.ts'
 import { CommandError, EXIT } from '../errors.ts'
-import { type Globals, globalsOf } from '../globals.ts'
+import { environmentFlag, type Globals, globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
+import { allLogins, saveLogin } from '../logins.ts'
 import { describeApiKeys } from '../output/api-keys.ts'
 import { show } from '../output/show.ts'
 import { printable, warn } from '../output/terminal.ts'
-import { readProfile, saveProfile } from '../profiles.ts'
-import { deploymentOf } from '../project/local.ts'
+import { findDeployment, selectedEnvironment, workerAt } from '../project/deployment.ts'
 import { usageError } from '../ranges.ts'
 
 interface Options {
@@ -25,24 +25,26 @@ export function register(program: Command): void {
 
 Sets the Worker's secret with wrangler, so you do not need the old password. In every cluster, it
 ends root's tokens, API keys, streams and any other password. It lists the users with the root role,
-and the remaining API keys. Prints the new password, and saves it in root's profile if you used one.`),
+and the remaining API keys. Prints the new password, and updates root's saved logins.`),
     )
-    .option('--name <name>', 'name of the Worker (default: taken from a workers.dev address)')
+    .option('--name <name>', 'name of the Worker (default: taken from the login or a workers.dev address)')
     .option('--new-password <password>', 'use this instead of a random password')
     .action(async ({ name, newPassword: password = generatePassword() }: Options) => {
       if (!/^[!-~]{20,72}$/.test(password))
         throw usageError('the new password needs 20 to 72 ASCII characters, without spaces')
       const { authJwtToken: _, ...globals } = globalsOf(command)
-      const workerName = workerAt(globals, name)
-      await withWorker(deploymentOf({ name: workerName }), async (worker) => {
+      const workerName = workerOf(globals, name)
+      const deployment = findDeployment(selectedEnvironment(environmentFlag(command)))
+      await withWorker({ ...deployment, name: workerName }, async (worker) => {
         if ((await deployedVersion(worker)) === null)
           throw new CommandError(`the Worker ${workerName} does not exist`)
         await checkWorker(worker, globals)
         warn(`Save the new root password: ${password}\n`)
         await setPassword(worker, password)
       })
-      if (globals.profile !== undefined && globals.savedLogin?.user === 'root')
-        saveProfile(globals.profile, { ...readProfile(globals.profile), password })
+      const url = baseUrl(endpointUrls(globals)[0] ?? '')
+      for (const login of allLogins())
+        if (login.url === url && login.user === 'root') saveLogin({ ...login, password })
       warn(
         'Revoking the old password takes about two minutes. If it is interrupted, run it again.\n',
       )
@@ -58,7 +60,7 @@ and the remaining API keys. Prints the new password, and saves it in root's prof
           'Fix these errors with the new password, and run the command again.',
         )
     })
-  example(command, 'quorate rotate-password --profile prod')
+  example(command, 'quorate rotate-password --env production')
 }
 
 function formatResult({
@@ -75,9 +77,10 @@ function formatResult({
 }
 
 /** Returns the Worker's name. */
-function workerAt(globals: Globals, name: string | undefined): string {
-  const { hostname } = new URL(endpointUrls(globals)[0] ?? '')
-  const own = /^([^.]+)\.[^.]+\.workers\.dev$/.exec(hostname)?.[1] ?? name
+function workerOf(globals: Globals, name: string | undefined): string {
+  const [url = ''] = endpointUrls(globals)
+  const { hostname } = new URL(url)
+  const own = workerAt(url) ?? name ?? globals.savedLogin?.service
   if (own === undefined || !/^\w[\w-]*$/.test(own))
     throw usageError(`pass --name, the name of the Worker that serves ${hostname}`)
   if ((name ?? own) !== own) throw usageError(`${hostname} belongs to ${own}, not to ${name}`)

@@ -52,21 +52,21 @@ function allow(user: Command): void {
   const command = user
     .command('allow')
     .description(
-      prose(`Give a user access to the keys with a prefix.
+      prose(`Give a user access to the keys with a prefix, or to one field.
 
 Grants the role readwrite:<prefix> or read:<prefix>, and revokes the other one. Creates the role and
 the user if they are missing. A new user that is named by an email address signs in with Cloudflare
 Access and has no password. For other new users, it prompts for one.`),
     )
     .argument('<user>')
-    .argument('<prefix>')
+    .argument('<prefix>', 'a prefix such as shop/, or a single key such as shop/banner')
     .option('--read-only', 'allow only reading')
     .option('--no-password', 'give a new user no password, for API keys or service bindings')
     .option('--no-interactive', 'read the password from stdin instead of prompting')
     .action(async (person: string, prefix: string, options: AllowOptions) => {
       if (person === '' || prefix === '') throw usageError('the user and prefix must not be empty')
-      // Otherwise, "shop" would also grant "shop-admin/".
-      checkPrefix(prefix)
+      // "shop" is a prefix that lacks its slash, and not a field.
+      if (!prefix.includes('/')) checkPrefix(prefix)
       const email = emailUser(person)
       const name = email ?? person
       const permType = options.readOnly ? 'READ' : 'READWRITE'
@@ -74,7 +74,8 @@ Access and has no password. For other new users, it prompts for one.`),
       const other = `${options.readOnly ? 'readwrite' : 'read'}:${prefix}`
       const client = await connect(command)
       await isCreated(client.call(RoleAdd, { name: role }))
-      const perm = { permType, ...parseKeyRange(prefix, undefined, { prefix: true }) } as const
+      const range = parseKeyRange(prefix, undefined, { prefix: prefix.endsWith('/') })
+      const perm = { permType, ...range } as const
       await client.call(RoleGrantPermission, { name: role, perm })
       if ((await client.call(RoleGet, { role })).perm.length > 1)
         throw new CommandError(`the role ${role} has other permissions too. Remove them first`)

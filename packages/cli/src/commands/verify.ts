@@ -1,11 +1,12 @@
 import { type Command, InvalidArgumentError } from 'commander'
-import { checkSavedLogin, endpointUrls, resolveCredentials } from '../connect.ts'
+import { endpointUrls, resolveCredentials } from '../connect.ts'
 import { EXIT } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { paintFor, warn } from '../output/terminal.ts'
 import { withDeferredSignals } from '../signals.ts'
+import { useTarget } from '../target.ts'
 import { CHECK_NAMES, type Report, verify } from '../verify/run.ts'
 import { type InitialMembers, initialMembersOptions } from './clusters.ts'
 
@@ -35,10 +36,10 @@ fails, and with code 1 if the checks could not start or were interrupted.`),
     .action(async (url: string | undefined, options: Options) => {
       const { only = CHECK_NAMES, json = false, ...placement } = options
       if (json) program.setOptionValue('writeOut', 'json')
-      if (url !== undefined) program.setOptionValue('endpoints', [url])
+      if (url !== undefined) program.setOptionValueWithSource('endpoints', [url], 'cli')
+      await useTarget(command)
       const globals = globalsOf(command)
       const [endpoint = ''] = endpointUrls(globals)
-      checkSavedLogin([endpoint], globals)
       const target = { ...globals, endpoints: [endpoint.replace(/\/+$/, '')] }
       await resolveCredentials(target)
       // A closed pipe must not end the process before it has deleted the cluster. For the same

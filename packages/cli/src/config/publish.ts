@@ -1,4 +1,5 @@
 /** `config publish`. */
+import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { type Client, QuorateError } from '@quorate/client'
@@ -17,9 +18,11 @@ import { CommandError, EXIT, fileError } from '../errors.ts'
 import { show } from '../output/show.ts'
 import { printable, warn } from '../output/terminal.ts'
 import { parseKeyRange, usageError } from '../ranges.ts'
+import { useTarget } from '../target.ts'
 import { checkFallback, checkStoredFields, configFor, type Rules } from './checks.ts'
 import { type ExportedSchema, exportSchema } from './export.ts'
 import { loadProject } from './project.ts'
+import { commandAfterDashes, planRelease } from './release.ts'
 import { formatProblems, parseSchema } from './schemas.ts'
 import {
   checkPrefix,
@@ -29,6 +32,7 @@ import {
   readConfig,
   type StoredConfig,
 } from './stored.ts'
+import { seed } from './sync.ts'
 
 /** How often to check the stored values if other clients keep changing them. */
 const ATTEMPTS = 5
@@ -44,17 +48,37 @@ interface Options {
 type Source = ExportedSchema & Pick<Rules, 'prefix' | 'local'>
 
 export async function publish(
-  prefix: string | undefined,
-  file: string | undefined,
+  _prefix: unknown,
+  _file: unknown,
   options: Options,
   command: Command,
 ): Promise<void> {
+  const next = commandAfterDashes(command)
+  const [prefix, file, extra] = command.args.slice(0, command.args.length - next.length)
+  if (extra !== undefined) throw usageError(`unexpected "${extra}". Put "--" before a command.`)
   if (prefix !== undefined) checkPrefix(prefix)
+  const release = next.length > 0 ? planRelease(command, next) : undefined
+  if (!release?.isDryRun) await useTarget(command, release?.deployment)
   const sources =
     file === undefined ? await fromProject(prefix) : [await fromFile(prefix ?? '', file)]
+  if (release?.isDryRun) {
+    for (const source of sources) checkedSchema(source)
+    warn('The definitions are valid. Nothing was published, because this is a dry run.\n')
+  } else await publishAll(command, sources, { ...options, seedsNew: release !== undefined })
+  if (release && !options.dryRun) process.exitCode = await release.run()
+}
+
+async function publishAll(
+  command: Command,
+  sources: readonly Source[],
+  options: Options & { readonly seedsNew: boolean },
+): Promise<void> {
   const client = await connect(command)
   // Check the later schemas too before the first is published.
   for (const source of sources.slice(1)) await publishOne(client, source, { dryRun: true })
+  // The values come first, because a retry would not find the configuration new after its schema.
+  if (options.seedsNew && !options.dryRun)
+    for (const source of sources) await seedIfNew(client, source)
   const total = { changed: false, changes: [] as string[] }
   const outcome = options.dryRun ? 'can be published' : 'is now published'
   for (const source of sources) {
@@ -68,6 +92,23 @@ export async function publish(
     simple: () => total.changes.map((line) => `${printable(line)}\n`),
     json: () => total,
   })
+}
+
+/** Applies the values file, unless the cluster has the configuration's schema or any field. */
+async function seedIfNew(client: Client, source: Source): Promise<void> {
+  const { prefix, local } = source
+  if (!local || !existsSync(local.valuesFile)) return
+  const { published, fields } = await readConfig(client, prefix)
+  if (published.revision !== 0n || fields.size > 0) return
+  checkedSchema(source)
+  await seed(client, local)
+}
+
+function checkedSchema({ prefix, json }: Source): PrefixSchema {
+  const schema = parseSchema(json)
+  if (schema instanceof SchemaError)
+    throw new CommandError(`invalid schema for ${prefix}: ${schema.message}`, EXIT.badInput)
+  return schema
 }
 
 async function fromProject(only: string | undefined): Promise<Source[]> {
@@ -101,12 +142,11 @@ async function fromFile(prefix: string, file: string): Promise<Source> {
 /** `changes` has a line for each field that changes, or is null if the schema is unchanged. */
 async function publishOne(
   client: Client,
-  { prefix, json, local }: Source,
+  source: Source,
   { dryRun, message }: Options,
 ) {
-  const schema = parseSchema(json)
-  if (schema instanceof SchemaError)
-    throw new CommandError(`invalid schema for ${prefix}: ${schema.message}`, EXIT.badInput)
+  const { prefix, json, local } = source
+  const schema = checkedSchema(source)
   const key = Buffer.from(SCHEMA_KEY_PREFIX + prefix)
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const config = await readConfig(client, prefix)

@@ -6,7 +6,7 @@ import { MAX_CHANGED_FIELDS } from '@quorate/client/internal'
 import { SCHEMA_KEY_PREFIX } from '../../../../src/schema/index.ts'
 import { CommandError, fileError, reportError } from '../errors.ts'
 import { warn } from '../output/terminal.ts'
-import { checkField } from './checks.ts'
+import { checkField, type Rules } from './checks.ts'
 import { exportSchema } from './export.ts'
 import type { Project, ProjectConfig } from './project.ts'
 import { readPushRecord } from './push-record.ts'
@@ -38,18 +38,24 @@ async function putSchema(client: Client, config: ProjectConfig): Promise<void> {
   warn(`The schema of ${prefix} is now published.\n`)
 }
 
-/** Like `config push`, but it skips fields with local edits, and can take several writes. */
-async function seed(client: Client, local: ProjectConfig): Promise<void> {
-  const { prefix } = local.definition
-  const file = basename(local.valuesFile)
-  const values = await readValues(local.valuesFile).catch((error) => {
+/** Returns the contents of a definition's values file. Throws if they are invalid. */
+async function readSeed(rules: Rules & { readonly local: ProjectConfig }) {
+  const file = basename(rules.local.valuesFile)
+  const values = await readValues(rules.local.valuesFile).catch((error) => {
     throw fileError(file, error)
   })
-  const config = { ...(await readConfig(client, prefix)), local }
-  const checks = Array.from(values, ([name, json]) => checkField(config, name, json, 'entered'))
+  const checks = Array.from(values, ([name, json]) => checkField(rules, name, json, 'entered'))
   const problems = (await Promise.all(checks)).flat()
   if (problems.length > 0) throw new CommandError(formatProblems(`${file} is invalid`, problems))
+  return values
+}
 
+/** Like `config push`, but it skips fields with local edits, and can take several writes. */
+export async function seed(client: Client, local: ProjectConfig): Promise<void> {
+  const { prefix } = local.definition
+  const file = basename(local.valuesFile)
+  const config = await readConfig(client, prefix)
+  const values = await readSeed({ ...config, local })
   const { fields: stored, revision } = config
   const record = await readPushRecord(client, prefix)
   const isEdited = (name: string) => !record.matches(name, stored.get(name)?.value)

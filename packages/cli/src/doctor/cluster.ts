@@ -13,6 +13,7 @@ import { readSchema } from '../config/schemas.ts'
 import { readConfig } from '../config/stored.ts'
 import { clientTo, connect, endpointUrls, fetchFor, LIST_ENDPOINTS, mayCall } from '../connect.ts'
 import { memberEndpoint } from '../endpoints.ts'
+import { CommandError } from '../errors.ts'
 import { type Globals, globalsOf } from '../globals.ts'
 import { isLostReason } from '../member-states.ts'
 import { formatDuration } from '../output/units.ts'
@@ -20,6 +21,7 @@ import { voterRegions } from '../placement.ts'
 import { wranglerCommand } from '../project/wrangler.ts'
 import { hasReason } from '../reason.ts'
 import * as runbooks from '../runbooks.ts'
+import { useTarget } from '../target.ts'
 import type { Deployment } from './bindings.ts'
 import { type Finding, failure, faultToleranceFindings, passed, warning } from './finding.ts'
 import { outageFindings } from './outage.ts'
@@ -39,6 +41,14 @@ export async function clusterFindings(
   environment?: string,
 ): Promise<Deployment & { readonly findings: Finding[] }> {
   const globals = globalsOf(command)
+  try {
+    await useTarget(command)
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error
+    // The project can be checked before it has a deployment.
+    const finding = warning(`No cluster was checked: ${error.message}`, error.advice?.replaceAll('\n', ' ') ?? '')
+    return { globals, needsUser: undefined, findings: [finding] }
+  }
   const [url = ''] = endpointUrls(globals)
   const fetch = fetchFor(globals)
   const signal = () => AbortSignal.timeout(globals.commandTimeout)

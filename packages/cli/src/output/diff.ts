@@ -9,7 +9,10 @@ import { formatValue } from './values.ts'
  */
 const DIFF_LIMITS = { maxEditLength: 1000, timeout: 1000 }
 
-/** Returns a unified diff of two values, or an empty string if they are equal. */
+/**
+ * Returns `old → new` for two values of one line, and otherwise a unified diff. Returns an empty
+ * string if they are equal.
+ */
 export function diffValues(
   before: Uint8Array | undefined,
   after: Uint8Array | undefined,
@@ -19,10 +22,18 @@ export function diffValues(
   const [old = '', updated = ''] = [before, after].map((value) => value && formatValue(value))
   if (old === updated)
     return paint('dim', 'The values differ only in formatting or invisible characters.\n')
+  if (!`${old}${updated}`.includes('\n')) {
+    const [from, to] = [shown(before, old), shown(after, updated)]
+    return `    ${paint('red', from)} → ${paint('green', to)}\n`
+  }
   // Most values have no final newline. Report that only if the other value has one.
   const end = old.endsWith('\n') || updated.endsWith('\n') ? '' : '\n'
   const [from, to] = [old, updated].map((text) => text && text + end) as [string, string]
   return diffTexts(from, to, paint)
+}
+
+function shown(value: Uint8Array | undefined, text: string): string {
+  return value === undefined ? '(none)' : clip(text) || '(empty)'
 }
 
 const STYLES = { '@': 'cyan', '-': 'red', '+': 'green', '\\': 'dim' } as const

@@ -1,7 +1,6 @@
 /** Selects and resolves the environments of a Wrangler configuration, as Wrangler does. */
 import { readFileSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { Option } from 'commander'
 import { CommandError, EXIT } from '../errors.ts'
 import type { Config } from './config.ts'
 
@@ -17,8 +16,11 @@ export interface Environment {
 /** The settings that Quorate reads and that an environment does not inherit. */
 const NOT_INHERITED = ['services', 'durable_objects', 'vars']
 
-export function environmentOption(description: string): Option {
-  return new Option('-e, --env <name>', `${description} (default: CLOUDFLARE_ENV)`)
+/** Returns the values of `--env` and `-e` in another program's command line. */
+export function environmentsIn(words: readonly string[]): string[] {
+  return words.flatMap(
+    (word, i) => (/^(--env|-e)$/.test(word) ? words[i + 1] : /^(?:--env|-e)=(.*)/.exec(word)?.[1]) ?? [],
+  )
 }
 
 /** Returns the name that `--env` or CLOUDFLARE_ENV selects. An empty name is the top level. */

@@ -38,8 +38,8 @@ interface Result {
   readonly reports: readonly Report[]
 }
 
-/** These are meant for the app. They would make wrangler deploy Quorate under another name. */
-const APP_VARIABLES = { CLOUDFLARE_ENV: undefined, WRANGLER_CI_OVERRIDE_NAME: undefined }
+/** These are meant for the app. They would make wrangler rename or reject Quorate's Worker. */
+const APP_VARIABLES = { CLOUDFLARE_ENV: undefined, WRANGLER_CI_OVERRIDE_NAME: undefined, WRANGLER_CI_MATCH_TAG: undefined }
 
 export class WranglerError extends CommandError {
   /** The error code of the Cloudflare API, if wrangler reported one. */

@@ -31,6 +31,7 @@ const ACCESS_LOGIN = 'https://team.cloudflareaccess.com/cdn-cgi/access/login/quo
 const MEMBERS = { name: 'MEMBERS', type: 'durable_object_namespace', class_name: 'QuorateMember' }
 const SECRET = { name: 'QUORATE_ROOT_PASSWORD', type: 'secret_text' }
 const variable = (name: string, text: string): Binding => ({ name, type: 'plain_text', text })
+const ENVIRONMENT = variable('QUORATE_ENVIRONMENT', 'production')
 const deployed = (...bindings: Binding[]): Account => ({
   versions: [{ bindings: [MEMBERS, ...bindings] }],
   live: [0],
@@ -111,12 +112,16 @@ test('the first deploy creates the Worker, a password, and the user that init bi
     MEMBERS,
     variable('QUORATE_MEMBERS', 'm1,m2,m3'),
     variable('QUORATE_REGIONS', 'weur,enam,apac'),
+    ENVIRONMENT,
     SECRET,
   ])
-  expect(out).toContain(`quorate login ${url} --profile `)
+  expect((await quorate('put', 'a', '1', '--env', 'production')).err).toBe(
+    `Target: production (${url})\n`,
+  )
+  expect((await quorate('put', 'a', '1', '--env', 'staging')).code).toBe(128)
   expect(out).toContain('Warm for an hour after a cached read: the voters of default.')
   expect(out).toContain(`\n  ${password}\n`)
-  expect(out).toContain(`quorate --user root verify ${url}\n`)
+  expect(out).toContain('quorate verify --env production\n')
   expect(out).toContain('quorate init --service quorate --app-user app\n')
   await asRoot('user add ann:secret')
   await asRoot('user grant-role ann app')
@@ -139,6 +144,7 @@ test("the app's Wrangler variables select the Worker, but do not reach wrangler"
   const { quorate } = await setUp(deployed(SECRET))
   vi.stubEnv('CLOUDFLARE_ENV', 'staging')
   vi.stubEnv('WRANGLER_CI_OVERRIDE_NAME', 'app')
+  vi.stubEnv('WRANGLER_CI_MATCH_TAG', 'tag')
   const { out, err } = await quorate('deploy')
   expect(out, err).toContain('The Worker quorate-staging is deployed')
   expect(out).toContain('quorate init --service quorate-staging --env staging')
@@ -226,12 +232,9 @@ test('--replicas adds and removes read replicas, and keeps QUORATE_REPLICAS curr
     }[]
   expect((await quorate('deploy', '--replicas', 'wnam,oc')).out).toContain('Read replicas: oc')
   expect([configured(), account().versions.length]).toEqual(['oc,wnam', 1])
-  expect((await quorate('deploy', '--replicas', 'oc')).err).toContain(
-    '--replicas needs --endpoints',
-  )
 
   expect((await asRoot('replicas remove oc')).err).toContain('QUORATE_REPLICAS="wnam"')
-  await asRoot('deploy --replicas oc')
+  await quorate('deploy', '--replicas', 'oc')
   const [second, ...others] = await listed()
   expect([second?.region, others]).toEqual(['oc', []])
   expect(configured()).toBe(`oc.${second?.ID}`)
@@ -241,6 +244,8 @@ test('--replicas adds and removes read replicas, and keeps QUORATE_REPLICAS curr
   expect(configured()).toBe(`oc.${second?.ID}`)
   await asRoot('deploy --replicas none')
   expect([configured(), await listed()]).toEqual(['', []])
+  await quorate('logout', '--env', 'production')
+  expect((await quorate('deploy', '--replicas', 'oc')).err).toContain('--replicas needs')
 })
 
 test('doctor reports bindings whose calls the deployment would reject', async () => {
@@ -264,6 +269,7 @@ test('a later deploy keeps bindings, variables, secrets, limits and workers.dev'
     variable('QUORATE_MEMBERS', 'a,b,c'),
     variable('QUORATE_REGIONS', 'oc,me,afr'),
     variable('QUORATE_BACKUP_KEEP', '99'),
+    variable('QUORATE_ENVIRONMENT', 'live'),
     { name: 'BACKUPS', type: 'r2_bucket', bucket_name: 'backups', jurisdiction: 'eu' },
     SECRET,
   ]
@@ -320,6 +326,25 @@ test.each<[string, Account]>([
   expect(account().live).toEqual(before.live)
 })
 
+test("deploy creates the binding's cluster, and the login follows it", async () => {
+  const { dir, url, quorate, asRoot } = await setUp()
+  const services = [{ service: 'config', entrypoint: 'QuorateBinding', props: { cluster: 'shop' } }]
+  writeFileSync(join(dir, 'wrangler.json'), JSON.stringify({ services }))
+  expect((await quorate('deploy', '--env', 'production')).out).toContain('The Worker config is')
+  expect((await quorate('put', 'a', '1', '--env', 'production')).err).toBe(
+    `Target: production (${url}, cluster shop)\n`,
+  )
+  expect((await asRoot('get a --cluster-name shop')).out).toBe('a\n1\n')
+})
+
+test('deploy saves no login for a Worker that the environment does not bind to', async () => {
+  const { dir, quorate } = await setUp()
+  const services = [{ service: 'config', entrypoint: 'QuorateBinding' }]
+  writeFileSync(join(dir, 'wrangler.json'), JSON.stringify({ services }))
+  expect((await quorate('deploy', '--name', 'other')).code).toBe(0)
+  expect((await quorate('login')).out).toBe('')
+})
+
 test('rejects invalid arguments before it deploys anything', async () => {
   const { quorate, account } = await setUp()
   expect((await quorate('deploy', '--regions', 'moon')).code).toBe(128)
@@ -347,7 +372,7 @@ test('deploy pins a new Worker to a jurisdiction, and never changes it', async (
   expect(account()).toEqual(before)
 })
 
-/** Starts a deployment with the clusters `default`, `shop` and `tenant`, and the profile `prod`. */
+/** Starts a deployment with the clusters `default`, `shop` and `tenant`, and the login `prod`. */
 async function setUpRotation(vars: object = {}) {
   const fixture = await setUp(deployed(SECRET), vars)
   const { url, quorate, asRoot } = fixture
@@ -370,8 +395,8 @@ async function setUpRotation(vars: object = {}) {
   }
   for (const args of ['add ann:secret', 'add eve:secret', 'grant-role eve root'])
     expect((await asRoot(`user ${args} --cluster-name shop`)).code).toBe(0)
-  await quorate('login', url, '--profile', 'prod', '--password', PASSWORD)
-  const rotate = (...flags: string[]) => quorate('rotate-password', '--profile', 'prod', ...flags)
+  await quorate('login', url, '--env', 'prod', '--password', PASSWORD)
+  const rotate = (...flags: string[]) => quorate('rotate-password', '--env', 'prod', ...flags)
   const opens = async (cluster: string, token?: string) =>
     (await post(cluster, 'auth/user/list', {}, token)).ok
   return { ...fixture, post, logIn, opens, rotate }
@@ -422,14 +447,14 @@ test.each([
   expect(await logIn('tenant', 'their own')).toBeUndefined()
   const list = (...flags: string[]) => quorate('clusters', 'list', ...flags)
   expect((await list('--endpoints', url, '--user', `root:${PASSWORD}`)).code).toBe(1)
-  expect((await list('--profile', 'prod')).code).toBe(0)
+  expect((await list('--env', 'prod')).code).toBe(0)
 })
 
 test("rotate-password revokes root's API keys, and lists the others", async () => {
   const { quorate, opens, rotate } = await setUpRotation({})
   const keys = []
   for (const user of ['root', 'eve']) {
-    const flags = ['--for', user, '--profile', 'prod', '--cluster-name', 'shop']
+    const flags = ['--for', user, '--env', 'prod', '--cluster-name', 'shop']
     keys.push((await quorate('api-key', 'create', `of-${user}`, ...flags)).out.trim())
   }
   const { out, err } = await rotate('--name', 'quorate')
@@ -506,7 +531,7 @@ test("rotate-password does not replace another Worker's secret", async () => {
   expect([err, account().password]).toEqual([expect.stringContaining('belongs to'), undefined])
 })
 
-test('a service token gets the CLI past Access, and a profile keeps it', async () => {
+test('a service token gets the CLI past Access, and a login keeps it', async () => {
   const { url, gate, quorate, asRoot } = await setUp(deployed(SECRET))
   await asRoot('clusters create default')
   gate.rejects = (_, headers) =>
@@ -517,9 +542,9 @@ test('a service token gets the CLI past Access, and a profile keeps it', async (
     expect((await asRoot(line)).err).toContain('Cloudflare Access blocked the request')
   const token = ['--service-token', 'a.access:b']
   expect((await quorate('--endpoints', url, ...token, 'put', 'k', 'v')).code).toBe(1)
-  await quorate('login', url, '--profile', 'prod', '--password', PASSWORD, ...token)
+  await quorate('login', url, '--env', 'prod', '--password', PASSWORD, ...token)
   for (const line of ['put k v', 'clusters list', 'upgrade status']) {
-    const { err, code } = await quorate('--profile', 'prod', ...line.split(' '))
+    const { err, code } = await quorate('--env', 'prod', ...line.split(' '))
     expect(code, err).toBe(0)
   }
   const seen: IncomingHttpHeaders[] = []
@@ -527,7 +552,7 @@ test('a service token gets the CLI past Access, and a profile keeps it', async (
     seen.push(headers)
     response.writeHead(400).end()
   })
-  await quorate('--profile', 'prod', '--cluster-name', 'new', 'migrate', '--from', source)
+  await quorate('--env', 'prod', '--cluster-name', 'new', 'migrate', '--from', source)
   expect(seen.map((headers) => headers['cf-access-client-secret'])).toContain(undefined)
   expect(JSON.stringify(seen)).not.toContain('cf-access')
 })

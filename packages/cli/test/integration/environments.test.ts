@@ -22,17 +22,20 @@ type Variables = Readonly<Record<string, string | undefined>>
 const guide = readFileSync(join(root, 'docs/guides/environments.md'), 'utf8')
 const blocksOf = (language: string) =>
   [...guide.matchAll(new RegExp(`\`\`\`${language}\n(.*?)\n\`\`\``, 'gs'))].map(([, c = '']) => c)
-const [setUp = '', logIn = '', pull = '', byHand = '', addCi = '', addReview = '', rollout = ''] =
-  blocksOf('sh')
+const [setUp = '', byHand = '', addUsers = '', rollout = ''] = blocksOf('sh')
 const { jobs } = parse(blocksOf('yaml')[0] ?? '')
 
 const ANY = defineConfig('shop/', { entries: z.unknown(), fallback: {} })
 
-/** Defines `npx`. */
-const NPX = `npx() {
-  if [ $1 = wrangler ]; then return; fi
-  shift
-  '${process.execPath}' '${join(root, 'packages/cli/bin/quorate.js')}' "$@" < /dev/null
+const QUORATE = `#!/bin/sh
+exec '${process.execPath}' '${join(root, 'packages/cli/bin/quorate.js')}' "$@"
+`
+/** Defines `npx` and `npm`. The app's deploy is only recorded. */
+const NPX = `exec < /dev/null
+npx() { "$@"; }
+npm() {
+  if [ $1 = install ]; then return; fi
+  quorate config publish -- sh -c 'echo "App deployed to $CLOUDFLARE_ENV"' "\${@:3}"
 }
 `
 
@@ -55,6 +58,7 @@ function createApp(dir: string) {
   const fake = join(import.meta.dirname, 'fake-wrangler.ts')
   const wrangler = `#!/bin/sh\nexec '${process.execPath}' '${fake}' "$@"\n`
   writeFileSync(join(dir, 'wrangler'), wrangler, { mode: 0o700 })
+  writeFileSync(join(dir, 'quorate'), QUORATE, { mode: 0o700 })
   const PATH = [dir, process.env.PATH].join(delimiter)
   const base = { ...COMPILE_CACHE, PATH, HOME: dir, QUORATE_COMMAND_TIMEOUT: '1m' }
   const attempt = (script: string, variables: Variables = {}) =>
@@ -83,30 +87,33 @@ test('a change goes from a pull request to production, as the restricted users',
   const writeValues = (values: object) =>
     writeFileSync(join(cwd, 'shop.json'), JSON.stringify({ checkout: true, ...values }))
 
-  for (const { name, account, password, url } of both) {
-    const lines = `${setUp}\n${logIn}`.split('\n').filter((line) => line.includes(name))
-    const script = lines.join('\n').replace(`https://<${name}>`, url).replace('init', 'init --yes')
+  const [, init = '', ...rest] = setUp.split('\n')
+  await sh(`${init} --yes`)
+  for (const { name, account, password, url, q } of both) {
+    const lines = rest.filter((line) => line.endsWith(name))
+    const script = lines.join('\n').replace(/user allow .*/, '$& --no-interactive <<< secret')
     const variables = { ACCOUNT: account, URL: url, QUORATE_PASSWORD: password }
-    const output = await sh(`${script}\nnpx quorate cache-lifetime 1s --profile ${name}`, variables)
-    expect(output).toContain(`The Worker ${name === 'staging' ? 'quorate-staging' : 'quorate'} is`)
-    expect(output).toContain(`env.${name} is configured correctly`)
+    const output = await sh(`${script}\nnpx quorate cache-lifetime 1s --env ${name}`, variables)
+    expect(output).toContain(`The Worker quorate-${name} is`)
+    expect(output).toContain(`App deployed to ${name}`)
+    expect(await sh(`npx quorate doctor --env ${name}`)).toContain(`env.${name} is configured`)
+    expect(await q.config(ANY).get()).toEqual({ checkout: true, discount: 20, sale: false })
   }
-  await production.q.put('shop/discount', '20')
-  await production.q.put('shop/checkout', 'true')
+  await connect({ url: production.url, username: 'ann', password: 'secret' }).put('shop/sale', 'true')
+  // A later deploy leaves the values alone.
+  await sh('npm run deploy -- --env production')
+  const [pull = '', diff = '', push = ''] = byHand.split('\n')
   await sh(pull)
-  const [publish = '', diff = '', push = ''] = byHand.split('\n')
-  await sh(publish)
   expect((await attempt(diff)).code).toBe(1)
-  await sh(push)
-  expect(await staging.q.get('shop/discount').text()).toBe('20')
-  const printed = await Promise.all([sh(addCi), sh(addReview)])
+  await sh(`${push}\n${push.replace('staging', 'production')}`)
+  expect(await staging.q.get('shop/sale').text()).toBe('true')
   const [stagingKey = '', productionKey = '', reviewKey = ''] =
-    printed.join('').match(/qk_\w+/g) ?? []
+    (await sh(addUsers)).match(/qk_\w+/g) ?? []
   const keys: Variables = { staging: stagingKey, production: productionKey }
 
   /** Runs the last step of a job, or another script with its variables. */
   const runJob = (name: string, script?: string) => {
-    const { environment, steps } = jobs[name]
+    const { environment, env: own, steps } = jobs[name]
     const context: Variables = {
       'vars.QUORATE_URL': (environment === 'staging' ? staging : production).url,
       'secrets.QUORATE_API_KEY': keys[environment] ?? reviewKey,
@@ -118,7 +125,7 @@ test('a change goes from a pull request to production, as the restricted users',
       context[text.slice(4, -3)] ?? expect.fail(text),
     ])
     const github = { GITHUB_SHA: 'abc123', XDG_CONFIG_HOME: join(dir, 'runner') }
-    return attempt(script ?? run, { ...Object.fromEntries(variables), ...github })
+    return attempt(script ?? run, { ...own, ...Object.fromEntries(variables), ...github })
   }
   const result = (code: number, text: string) => ({ code, output: expect.stringContaining(text) })
 
@@ -129,7 +136,7 @@ test('a change goes from a pull request to production, as the restricted users',
   writeValues({ discount: 30, limit: 'five' })
   expect(await runJob('review')).toMatchObject(result(1, 'limit: '))
   writeValues({ discount: 30, limit: 5 })
-  expect(await runJob('review')).toMatchObject(result(0, '-20\n+30'))
+  expect(await runJob('review')).toMatchObject(result(0, '20 → 30'))
   expect(await runJob('review', 'npx quorate config publish')).toMatchObject(
     result(1, 'you may not write _quorate/schemas/shop/'),
   )
@@ -144,7 +151,7 @@ test('a change goes from a pull request to production, as the restricted users',
 
   // Someone changes production after the review.
   writeValues({ discount: 40, limit: 5 })
-  expect(await runJob('review')).toMatchObject(result(0, '+40'))
+  expect(await runJob('review')).toMatchObject(result(0, '30 → 40'))
   await production.q.put('shop/discount', '0')
   for (const script of [undefined, rollout])
     expect(await runJob('production', script)).toMatchObject(result(1, 'was set to 0 by root'))

@@ -260,7 +260,7 @@ const ROWS: Readonly<Record<string, () => Promise<void>>> = {
     await expect.poll(() => idOf('m4')).not.toBe('')
     const id = await idOf('m4')
     await run(`member update ${id} --peer-urls http://m4.enam:2381`)
-    await expect.poll(async () => (await attempt(`member promote ${id}`)).err).toBe('')
+    await expect.poll(async () => (await attempt(`member promote ${id}`)).code).toBe(0)
     expect(await asAnn('member list')).toContain(`${id}, started, m4, http://m4.enam:2381, , false`)
     await run(`member remove ${id}`)
     expect(await idOf('m4')).toBe('')
@@ -340,19 +340,19 @@ const ROWS: Readonly<Record<string, () => Promise<void>>> = {
     }
     expect(hashes).toEqual([expect.any(Number), hashes[0]])
   },
-  async 'login, profile list, profile remove'() {
+  async 'login, logout'() {
     vi.stubEnv('QUORATE_USER', '')
     vi.stubEnv('QUORATE_ENDPOINTS', '')
     onTestFinished(() => void vi.stubEnv('QUORATE_USER', ROOT).stubEnv('QUORATE_ENDPOINTS', url))
-    const login = `login ${url} --profile prod --password`
+    const login = `login ${url} --env production --password`
     expect((await attempt(`${login} wrong`)).err).toContain('authentication failed')
-    expect(await run('profile list')).toBe('')
+    expect(await run('login')).toBe('')
     await run(`${login} ${PASSWORD}`)
-    expect(await run('profile list')).toBe(`prod, ${url}, default, root\n`)
-    expect(await run('clusters list --profile prod')).toContain('default, ready')
-    expect(membersIn(await run('endpoint status --cluster --profile prod'))).toEqual(MEMBERS)
-    await run('profile remove prod')
-    expect((await attempt('ls --profile prod')).err).toContain('there is no profile named prod')
+    expect(await run('login')).toBe(`production, ${url}, root, ${process.cwd()}\n`)
+    expect(await run('clusters list --env production')).toContain('default, ready')
+    expect(membersIn(await run('endpoint status --cluster --env production'))).toEqual(MEMBERS)
+    await run('logout --env production')
+    expect((await attempt('ls --env production')).err).toContain('no saved login for production')
   },
   async 'user add, user list, user passwd, user delete'() {
     await run('user add bob:first')
@@ -387,6 +387,8 @@ const ROWS: Readonly<Record<string, () => Promise<void>>> = {
         roles: ['readwrite:team/'],
       })
     expect((await attempt('get team/a --user eve@example.com:')).err).toContain('failed')
+    await run('user allow eve team/a')
+    expect([await asEve('put team/a 3'), await asEve('put team/ab 3')]).toEqual([0, 1])
     await run('role grant-permission read:team/ read secret')
     expect((await attempt('user allow eve team')).err).toContain('must end with "/"')
     expect((await attempt('user allow ann team/ --read-only')).err).toContain('other permissions')

@@ -47,6 +47,7 @@ function upload(variables: [string, unknown][], others: Binding[] = [], limits?:
 
 // wrangler would choose another Worker's name for some commands.
 if (process.env.CLOUDFLARE_ENV || process.env.WRANGLER_CI_OVERRIDE_NAME) process.exit(1)
+if (process.env.WRANGLER_CI_MATCH_TAG) process.exit(1)
 if (account.id && account.id !== process.env.CLOUDFLARE_ACCOUNT_ID) process.exit(1)
 const code = account.failure ?? (account.live.length === 0 && command !== 'deploy' ? 10007 : 0)
 if (code !== 0) {

@@ -46,7 +46,7 @@ test('history shows escaped messages, and rollback undoes the changes', async ()
   await quorate(['txn', '-m', 'risky\x1b[2J\nchange'], '\nput undo/a 2\nput undo/b 3\n\n\n')
   const rollback = ['rollback', 'undo/', '--prefix', '--to', to]
   const preview = await quorate([...rollback, '--dry-run'])
-  expect(preview).toContain('  undo/a  1\n@@ -1,1 +1,1 @@\n-2\n+1\n  undo/b  deleted\n')
+  expect(preview).toContain('  undo/a  1\n    2 → 1\n  undo/b  deleted\n')
   expect(await quorate([...rollback, '-m', 'undo'])).toContain(`Restored revision ${to} as`)
   const history = await quorate(['history', 'undo/', '--prefix', '--limit', '2'])
   expect(history.replace(/^\d+ {2}\S+Z/gm, 'REVISION').split('\n')).toEqual([

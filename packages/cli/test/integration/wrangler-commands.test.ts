@@ -20,8 +20,11 @@ const IGNORED = /^wrangler (dev|types|whoami|and|cannot|configuration|is|warns)\
 const FOR_THE_FOLDER: Readonly<Record<string, readonly string[]>> = {
   'docs/getting-started/workers.md': ['deploy'],
   'docs/guides/deploying.md': ['deploy', 'secret put SECRET'],
-  'docs/guides/environments.md': ['deploy', 'deploy --env staging', 'deploy --env production'],
+  'docs/guides/environments.md': ['deploy'],
+  'docs/reference/cli.md': ['deploy --env staging'],
   'examples/embedded/README.md': ['deploy'],
+  'packages/cli/src/commands/config.ts': ['deploy --env staging'],
+  'packages/cli/src/target.ts': ['deploy'],
   'packages/cli/src/create/template.ts': ['deploy'],
   'packages/cli/template/embedded/README.md': ['deploy', 'secret put SECRET'],
 }
