@@ -1,8 +1,9 @@
 /** Runs the tutorial's commands as they appear on the page, as far as they go without an account. */
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, readFileSync, realpathSync, renameSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import type { Page } from 'playwright-core'
-import { afterAll, expect, onTestFinished, test } from 'vitest'
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
+import { saveLogin } from '../../../packages/cli/src/logins.ts'
 import { launchBrowser } from '../../harness/browser.ts'
 import { kill, launch, root, temporaryDir } from '../../harness/processes.ts'
 import { lockedRegistry } from '../../harness/registry.ts'
@@ -116,18 +117,21 @@ test('the tutorial works from start to finish', { timeout: 900_000 }, async () =
   const dryRun = next().replace('quorate deploy', '$& --dry-run')
   expect(await run(app, dryRun)).toContain('QUORATE_REGIONS=weur,enam,apac')
   // A new local cluster stands in for production. It has no password to log in with.
-  expect(next()).toMatch(/^npx quorate login \S+ --profile production\n$/)
   const production = `${cluster}/clusters/production`
   expect((await fetch(production, { method: 'POST' })).ok).toBe(true)
-  const profiles = join(dir, 'config/quorate/profiles')
-  mkdirSync(profiles, { recursive: true })
-  writeFileSync(join(profiles, 'production.json'), JSON.stringify({ url: production }))
-  const release = next()
-  expect(readFileSync(join(app, 'README.md'), 'utf8')).toContain(release.split('\n')[1])
-  const unattended = release.replace('push', '$& --yes').replace('run deploy', '$& -- --dry-run')
-  expect(await run(app, unattended)).toMatch(/shop\/ is now published.*quorate#QuorateBinding/s)
-  const read = 'npx quorate get shop/checkout --print-value-only --profile production'
+  vi.stubEnv('XDG_CONFIG_HOME', env.XDG_CONFIG_HOME)
+  saveLogin({ env: 'production', folder: realpathSync(app), app: basename(app), url: production })
+  vi.unstubAllEnvs()
+  const release = next().trim()
+  expect(await run(app, `${release} -- --dry-run`)).toMatch(/a dry run.*quorate#QuorateBinding/s)
+  // Only the upload is left out.
+  const { scripts } = JSON.parse(readFileSync(join(app, 'package.json'), 'utf8'))
+  const withoutUpload = `QUORATE_ENDPOINTS= npx ${scripts.deploy.replace('wrangler deploy', 'true')}`
+  expect(await run(app, withoutUpload)).toContain('shop/ is now published')
+  const read = 'npx quorate get shop/checkout --print-value-only --env production'
   expect(await run(app, read)).toBe('true\n')
+  expect(await run(app, next())).toContain(`Target: production (${production})`)
+  expect(await run(app, read)).toBe('false\n')
   expect(blocks).toEqual([])
 })
 

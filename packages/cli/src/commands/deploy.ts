@@ -281,6 +281,8 @@ function saveRootLogin(plan: Plan, url: string, password: string): boolean {
   const { key, cluster = DEFAULT_CLUSTER } = plan.deployment
   const clusterName = plan.cluster === cluster ? undefined : plan.cluster
   const { serviceToken } = plan.globals
+  if (plan.login && plan.login.url !== url)
+    warn(`Warning: this replaces the login of ${key.env}, which was for ${plan.login.url}\n`)
   try {
     saveLogin({ ...key, url, service: plan.name, clusterName, user: 'root', password, serviceToken })
     return true
@@ -327,6 +329,8 @@ async function update(worker: Worker, deployed: Version, given: Plan): Promise<D
   )
   await updateWorker(worker, deployed, variables)
   const notes = ['Updated the code and kept the configuration.', describeKeepWarm(plan, keepWarm)]
+  if (!isUnset && !plan.login && plan.deployment.service === plan.name)
+    notes.push("The Worker already existed. If it serves another app, change your binding's service.")
   if (isUnset && password === undefined)
     notes.push('The Worker has no root password. To set one, run this again with --password.')
   try {

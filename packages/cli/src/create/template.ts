@@ -12,9 +12,6 @@ const DEV = {
   embedded: 'quorate dev -- wrangler dev --var QUORATE_TRACE_URL:',
 }
 
-// This is not part of `deploy`, because npm would pass a --dry-run to only one of two commands.
-const PUBLISH = 'quorate config publish --profile production'
-
 /** Copies the common files and those of the variant into `app`. */
 export function copyTemplate(app: string, variant: Variant, manager: string): void {
   const folders = ['common', variant].map((name) => join(TEMPLATE, name))
@@ -54,8 +51,7 @@ export function writeManifest(
     scripts: {
       dev: DEV[variant],
       test: 'tsc && vitest run',
-      'publish-schema': PUBLISH,
-      deploy: 'wrangler deploy',
+      deploy: 'quorate config publish -- wrangler deploy',
     },
     dependencies: { ...own, ...pinned('hono', 'zod') },
     // The local cluster and the tests use Wrangler's workerd.
