@@ -56,7 +56,9 @@ export async function useTarget(command: Command, deployment?: Deployment): Prom
   // Endpoints on the command line override CLOUDFLARE_ENV.
   const name = source === 'cli' ? flag : selectedEnvironment(flag)
   const named = deployment ?? (name && name !== LOCAL ? findDeployment(name) : undefined)
-  const title = named ? await useDeployment(program, named, flag !== undefined) : useLocal(program, name)
+  const title = named
+    ? await useDeployment(program, named, flag !== undefined)
+    : useLocal(program, name)
   const globals = globalsOf(command)
   // Even a read names an environment that a variable has chosen or redirected.
   const isImplicit = named && (flag === undefined || globals.savedLogin === undefined)

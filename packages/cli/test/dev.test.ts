@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { deploymentOf, projectSetup } from '../src/project/local.ts'
+import { projectSetup } from '../src/project/local.ts'
+import { quorate } from './run.ts'
 
 const bound = (service: string) => ({ services: [{ service, entrypoint: 'QuorateBinding' }] })
 const ENVIRONMENTS = { staging: bound('test'), production: bound('live'), bare: {} }
@@ -34,15 +35,25 @@ test.each([
   expect(projectSetup(flag, app.split(' ')).service).toBe(service)
 })
 
-test("deploy uses the environment's binding, and rejects a misspelled environment", () => {
+/** Returns the first line that `deploy` prints. */
+async function deployTarget(...flags: string[]) {
+  return (await quorate(['deploy', '--dry-run', ...flags])).err.split('\n')[0]
+}
+
+test.each([
+  ['', 'Target: staging (the Worker test)'],
+  ['--env=', 'Target: top-level (the Worker top)'],
+  ['--env=bare', 'Target: bare (the Worker quorate-bare)'],
+  ['--name=other', 'Target: staging (the Worker other)'],
+  ['--env=stagign', expect.stringContaining('has no environment "stagign"')],
+])("deploy %s uses the environment's binding", async (flag, expected) => {
   enterProject(ENVIRONMENTS, 'staging')
-  const options = [{}, { env: '' }, { env: 'bare' }, { name: 'other' }]
-  const names = options.map((item) => deploymentOf(item).name)
-  expect(names).toEqual(['test', 'top', 'quorate-bare', 'other'])
-  expect(() => deploymentOf({ env: 'stagign' })).toThrow('has no environment "stagign"')
+  expect(await deployTarget(...(flag ? [flag] : []))).toEqual(expected)
 })
 
-test('without environments, dev uses the top level as Wrangler does, but deploy does not', () => {
+test('without environments, dev uses the top level as Wrangler does, but deploy does not', async () => {
   enterProject(undefined, 'staging')
-  expect([projectSetup().service, deploymentOf({}).name]).toEqual(['top', 'quorate-staging'])
+  expect(projectSetup().service).toBe('top')
+  expect(await deployTarget()).toBe('Target: staging (the Worker quorate-staging)')
+  expect(await deployTarget('--env=production')).toBe('Target: production (the Worker top)')
 })

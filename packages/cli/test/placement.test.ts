@@ -14,7 +14,7 @@ test('member add warns about the new set of voters, unless the cluster is local'
   const url = await serve((_, response) => response.end(JSON.stringify({ members })))
   const add = (endpoint: string) =>
     quorate(['--endpoints', endpoint, 'member', 'add', 'm3', '--peer-urls', 'http://m3.sam:2380'])
-  expect(await add(url)).toMatchObject({ code: 0, err: '' })
+  expect(await add(url)).toMatchObject({ code: 0, err: `Target: ${url}\n` })
   // This address reaches the same server, but the CLI does not treat it as local.
   expect(await add(url.replace('127.0.0.1', '0.0.0.0'))).toMatchObject({
     code: 0,
@@ -30,7 +30,10 @@ test('clusters create and restore send the jurisdiction and print warnings', asy
   })
   for (const command of ['clusters create a', '--cluster-name a restore b/c.db']) {
     const result = await quorate(['--endpoints', url, ...command.split(' '), '--jurisdiction=eu'])
-    expect(result).toMatchObject({ code: 0, err: 'Warning: careful\n' })
+    expect(result).toMatchObject({
+      code: 0,
+      err: expect.stringMatching(/^Target: .*\nWarning: careful\n$/),
+    })
   }
   expect(requests).toEqual([
     '/clusters/a {"jurisdiction":"eu"}',

@@ -12,5 +12,9 @@ test.each([
   })
   const run = (key: string) => quorate(['--endpoints', url, name, key])
   expect(await run('flags/')).toEqual({ code: 1, out, err: expect.stringContaining('--prefix') })
-  expect(await run('other/')).toEqual({ code: 0, out, err: '' })
+  expect(await run('other/')).toEqual({
+    code: 0,
+    out,
+    err: name === 'del' ? `Target: ${url}\n` : '',
+  })
 })

@@ -16,6 +16,7 @@ import { globalsOf, parseDuration } from '../src/globals.ts'
 import { splitWords } from '../src/input.ts'
 import { programWith, run } from '../src/program.ts'
 import { runCommand } from '../src/spawn.ts'
+import { beforeCommand } from '../src/target.ts'
 import { quorate, replaceStream, serve } from './run.ts'
 
 // `lease keep-alive` sleeps between renewals.
@@ -141,7 +142,9 @@ test('discovers endpoints from SRV records, including plaintext ones unless disa
   }))
   onTestFinished(() => void vi.doUnmock('node:dns/promises'))
   const discover = async (...flags: readonly string[]) => {
-    const program = await programWith('version')
+    const program = (await programWith('version')).hook('preAction', (_, command) =>
+      beforeCommand(command),
+    )
     await program.parseAsync(['version', '-d', 'a.test', ...flags], { from: 'user' })
     return globalsOf(program).endpoints
   }
@@ -284,13 +287,13 @@ test('names the command in the error if it cannot be spawned', async () => {
   await expect(call).rejects.toThrow(/^true: /)
 })
 
-test('a config command waits for the edge to fail over from a stalled member', {
+test('a command waits for the edge to fail over from a stalled member', {
   tags: 'slow',
 }, async () => {
   const url = await serve((_, response) => {
     setTimeout(() => response.end('{"header":{"revision":"1"}}'), PROPOSAL_TIMEOUT_MS / 3)
   })
-  const get = ['--endpoints', url, 'config', 'get']
+  const get = ['--endpoints', url, 'get', 'a']
   expect((await quorate(get)).code).toBe(0)
   expect((await quorate([...get, '--command-timeout', '1s'])).err).toContain('timed out')
 })

@@ -89,7 +89,7 @@ test.concurrent('the documented commands work as described', async ({ onTestFini
   expect(text).toContain('greeting\nhello\n')
   expect(text).toContain('"value":"YmFy"')
   expect(text).toContain('Restored cluster restored at revision')
-  expect(text).toContain('-18\n+19\n')
+  expect(text).toContain('18 → 19\n')
 
   // Keep writing until every streaming command has connected and printed a change.
   const sawChange = await waitFor(async () => {

@@ -46,7 +46,15 @@ import { show, write } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
 import { jurisdictionOption, placementEnv, printWarnings, warnAboutRegions } from '../placement.ts'
 import { APP_USER, DEFAULT_SERVICE, serviceEntry } from '../project/binding.ts'
-import { type Deployment, defaultWorker, findDeployment, isProduction, LOCAL, selectedEnvironment, workerAt } from '../project/deployment.ts'
+import {
+  type Deployment,
+  defaultWorker,
+  findDeployment,
+  isProduction,
+  LOCAL,
+  selectedEnvironment,
+  workerAt,
+} from '../project/deployment.ts'
 import { isProductionName } from '../project/environment.ts'
 import { usageError } from '../ranges.ts'
 import { checkReplicaRegions } from '../replicas.ts'
@@ -206,8 +214,7 @@ function buildPlan(command: Command, options: DeployOptions): Plan {
   // An endpoint from the environment may belong to another deployment.
   const [endpoint = ''] = endpointUrls(globals)
   const isOwn =
-    command.parent?.getOptionValueSource('endpoints') === 'cli' ||
-    workerAt(endpoint) === name
+    command.parent?.getOptionValueSource('endpoints') === 'cli' || workerAt(endpoint) === name
   const url = isOwn ? endpoint.replace(/\/$/, '') : undefined
   const wantsUser = appUser !== undefined
   const placement = { regions, replicas, jurisdiction, keepWarm }
@@ -224,7 +231,12 @@ function initialVariables(plan: Plan): Record<string, string> {
   const pin = jurisdiction === '' ? {} : { QUORATE_JURISDICTION: jurisdiction }
   const regions = plan.regions ?? configuredRegions(pin)
   const members = regions.map((_, i) => `m${i + 1}`)
-  const optional = { ...pin, ...replicaVariables(plan), ...keepWarmVariables(plan), ...environmentVariable(plan) }
+  const optional = {
+    ...pin,
+    ...replicaVariables(plan),
+    ...keepWarmVariables(plan),
+    ...environmentVariable(plan),
+  }
   return { QUORATE_MEMBERS: members.join(), QUORATE_REGIONS: regions.join(), ...optional }
 }
 
@@ -284,7 +296,15 @@ function saveRootLogin(plan: Plan, url: string, password: string): boolean {
   if (plan.login && plan.login.url !== url)
     warn(`Warning: this replaces the login of ${key.env}, which was for ${plan.login.url}\n`)
   try {
-    saveLogin({ ...key, url, service: plan.name, clusterName, user: 'root', password, serviceToken })
+    saveLogin({
+      ...key,
+      url,
+      service: plan.name,
+      clusterName,
+      user: 'root',
+      password,
+      serviceToken,
+    })
     return true
   } catch (error) {
     warn(`Warning: the login was not saved: ${(error as Error).message}\n`)
@@ -330,7 +350,9 @@ async function update(worker: Worker, deployed: Version, given: Plan): Promise<D
   await updateWorker(worker, deployed, variables)
   const notes = ['Updated the code and kept the configuration.', describeKeepWarm(plan, keepWarm)]
   if (!isUnset && !plan.login && plan.deployment.service === plan.name)
-    notes.push("The Worker already existed. If it serves another app, change your binding's service.")
+    notes.push(
+      "The Worker already existed. If it serves another app, change your binding's service.",
+    )
   if (isUnset && password === undefined)
     notes.push('The Worker has no root password. To set one, run this again with --password.')
   try {
@@ -340,7 +362,8 @@ async function update(worker: Worker, deployed: Version, given: Plan): Promise<D
   } catch (error) {
     throw setupError(error, plan, url, password)
   }
-  const isSaved = isUnset && canSetUp ? saveRootLogin(plan, url, password) : plan.login !== undefined
+  const isSaved =
+    isUnset && canSetUp ? saveRootLogin(plan, url, password) : plan.login !== undefined
   return { url: url ?? plan.login?.url, password: isUnset ? password : undefined, isSaved, notes }
 }
 

@@ -27,7 +27,10 @@ Sets the Worker's secret with wrangler, so you do not need the old password. In 
 ends root's tokens, API keys, streams and any other password. It lists the users with the root role,
 and the remaining API keys. Prints the new password, and updates root's saved logins.`),
     )
-    .option('--name <name>', 'name of the Worker (default: taken from the login or a workers.dev address)')
+    .option(
+      '--name <name>',
+      'name of the Worker (default: taken from the login or a workers.dev address)',
+    )
     .option('--new-password <password>', 'use this instead of a random password')
     .action(async ({ name, newPassword: password = generatePassword() }: Options) => {
       if (!/^[!-~]{20,72}$/.test(password))

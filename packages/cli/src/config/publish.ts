@@ -140,11 +140,7 @@ async function fromFile(prefix: string, file: string): Promise<Source> {
 }
 
 /** `changes` has a line for each field that changes, or is null if the schema is unchanged. */
-async function publishOne(
-  client: Client,
-  source: Source,
-  { dryRun, message }: Options,
-) {
+async function publishOne(client: Client, source: Source, { dryRun, message }: Options) {
   const { prefix, json, local } = source
   const schema = checkedSchema(source)
   const key = Buffer.from(SCHEMA_KEY_PREFIX + prefix)

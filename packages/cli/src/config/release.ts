@@ -27,11 +27,15 @@ export function planRelease(command: Command, words: readonly string[]) {
   const name = selectedEnvironment(flag)
   if (name === LOCAL) throw usageError('with a command, the target must be a deployment')
   const built = name ? undefined : builtEnvironment()
-  if (built) throw usageError(`the app was built for ${built}. Add --env ${built}, or build it again.`)
+  if (built)
+    throw usageError(`the app was built for ${built}. Add --env ${built}, or build it again.`)
   const deployment = findDeployment(name)
   // The command's --env counts as ours, so that it overrides variables.
   if (flag !== undefined) command.parent?.parent?.setOptionValue('env', [flag])
-  const env = { ...process.env, ...(name !== undefined && { CLOUDFLARE_ENV: deployment.environment }) }
+  const env = {
+    ...process.env,
+    ...(name !== undefined && { CLOUDFLARE_ENV: deployment.environment }),
+  }
   return {
     deployment,
     isDryRun: isDryRun(words),

@@ -46,7 +46,10 @@ export async function clusterFindings(
   } catch (error) {
     if (!(error instanceof CommandError)) throw error
     // The project can be checked before it has a deployment.
-    const finding = warning(`No cluster was checked: ${error.message}`, error.advice?.replaceAll('\n', ' ') ?? '')
+    const finding = warning(
+      `No cluster was checked: ${error.message}`,
+      error.advice?.replaceAll('\n', ' ') ?? '',
+    )
     return { globals, needsUser: undefined, findings: [finding] }
   }
   const [url = ''] = endpointUrls(globals)

@@ -19,7 +19,8 @@ const NOT_INHERITED = ['services', 'durable_objects', 'vars']
 /** Returns the values of `--env` and `-e` in another program's command line. */
 export function environmentsIn(words: readonly string[]): string[] {
   return words.flatMap(
-    (word, i) => (/^(--env|-e)$/.test(word) ? words[i + 1] : /^(?:--env|-e)=(.*)/.exec(word)?.[1]) ?? [],
+    (word, i) =>
+      (/^(--env|-e)$/.test(word) ? words[i + 1] : /^(?:--env|-e)=(.*)/.exec(word)?.[1]) ?? [],
   )
 }
 

@@ -39,7 +39,11 @@ interface Result {
 }
 
 /** These are meant for the app. They would make wrangler rename or reject Quorate's Worker. */
-const APP_VARIABLES = { CLOUDFLARE_ENV: undefined, WRANGLER_CI_OVERRIDE_NAME: undefined, WRANGLER_CI_MATCH_TAG: undefined }
+const APP_VARIABLES = {
+  CLOUDFLARE_ENV: undefined,
+  WRANGLER_CI_OVERRIDE_NAME: undefined,
+  WRANGLER_CI_MATCH_TAG: undefined,
+}
 
 export class WranglerError extends CommandError {
   /** The error code of the Cloudflare API, if wrangler reported one. */

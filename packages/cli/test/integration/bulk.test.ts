@@ -63,8 +63,8 @@ test('an import skips leased keys, and lists them', async () => {
     unchanged: 0,
     skipped: ['a/listed', 'a/lock'].map(base64),
   })
-  expect((await importing(...args)).err).toBe(
-    'Skipped 2 keys with a lease:\n  a/listed\n  a/lock\nImported 1 new and 0 changed keys, deleted 1; 0 unchanged.\n',
+  expect((await importing(...args)).err).toMatch(
+    /^Target: .*\nSkipped 2 keys with a lease:\n {2}a\/listed\n {2}a\/lock\nImported 1 new and 0 changed keys, deleted 1; 0 unchanged.\n$/,
   )
   expect(await stored()).toEqual({ 'a/listed': 'held', 'a/lock': 'held', 'a/new': 'new' })
 })
@@ -77,7 +77,10 @@ test.each([
   const { importing, stored, hooks } = await setUp({ 'a/old': 'x' })
   hooks.beforeWrite = () => q.put(key, 'held', { lease })
   const { code, err } = await importing({ new: 'new' }, 'a/', '--delete', ...flags)
-  expect([code, err]).toEqual([1, expect.stringMatching(/^Error: Nothing was imported/)])
+  expect([code, err]).toEqual([
+    1,
+    expect.stringMatching(/^Target: .*\nError: Nothing was imported/),
+  ])
   expect(await stored()).toEqual({ 'a/old': 'x', [key]: 'held' })
 })
 
@@ -103,7 +106,9 @@ test('an import and an export reject a directory', async () => {
   ])
     expect(await run(...args)).toMatchObject({
       code: 128,
-      err: `Error: expected a file, but ${args.at(-1)} names a directory\nUse a JSON, YAML or .env file, such as keys.json.\n`,
+      err: expect.stringContaining(
+        `Error: expected a file, but ${args.at(-1)} names a directory\nUse a JSON, YAML or .env file, such as keys.json.\n`,
+      ),
     })
   expect(readdirSync(dir)).toEqual([])
 })

@@ -129,7 +129,7 @@ describe('set', () => {
     expect(await run('config set shop/ --reset acm')).toEqual({
       code: 0,
       out: '',
-      err: 'shop/acm is not set.\nNothing to change.\n',
+      err: `Target: ${cluster.url}\nshop/acm is not set.\nNothing to change.\n`,
     })
   })
 
@@ -229,7 +229,7 @@ describe('push', () => {
     const { push } = await setUp({ checkout: false, flags: { a: 1, b: 2 } })
     expect(await push(VALUES)).toMatchObject(failure('--overwrite checkout --overwrite flags\n'))
     expect((await push({ checkout: false, flags: { b: 2, a: 1 } })).err).toBe(
-      'Nothing to change.\n',
+      `Target: ${cluster.url}\nNothing to change.\n`,
     )
     expect((await push(VALUES, '--dry-run')).code).toBe(0)
     expect(await run('config push shop/')).toMatchObject(failure('not confirmed'))

@@ -99,7 +99,10 @@ test('a change goes from a pull request to production, as the restricted users',
     expect(await sh(`npx quorate doctor --env ${name}`)).toContain(`env.${name} is configured`)
     expect(await q.config(ANY).get()).toEqual({ checkout: true, discount: 20, sale: false })
   }
-  await connect({ url: production.url, username: 'ann', password: 'secret' }).put('shop/sale', 'true')
+  await connect({ url: production.url, username: 'ann', password: 'secret' }).put(
+    'shop/sale',
+    'true',
+  )
   // A later deploy leaves the values alone.
   await sh('npm run deploy -- --env production')
   const [pull = '', diff = '', push = ''] = byHand.split('\n')
