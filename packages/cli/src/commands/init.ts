@@ -5,7 +5,7 @@ import { configuredRegions } from '../../../../src/cluster/regions.ts'
 import { KEEP_WARM_OFF } from '../../../../src/cluster/warm-clusters.ts'
 import { KEEP_WARM } from '../deploy/keep-warm.ts'
 import { CommandError } from '../errors.ts'
-import { environmentFlag, globalsOf } from '../globals.ts'
+import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { paintFor } from '../output/terminal.ts'
@@ -68,9 +68,10 @@ binds to a deployment of its own, such as quorate-staging.`),
     .action(async ({ service, appUser, config: file, yes = false }: InitOptions) => {
       if (appUser !== undefined && !service) throw usageError('--app-user requires --service')
       const config = findConfig(process.cwd(), file)
-      const { clusterName } = globalsOf(command)
-      const selected = selectedName(process.cwd(), environmentFlag(command))
-      const names = selected === undefined ? environmentNames(config) : [selected]
+      // The global --env may be repeated here. An option of this command would never get it.
+      const { clusterName, env } = globalsOf(command)
+      const selected = selectedName(process.cwd(), env?.[0])
+      const names = selected === undefined ? environmentNames(config) : (env ?? [selected])
       const options = { service, appUser, clusterName, isExact: selected !== undefined }
       const edits = configEdits(config, names, (current, environment) =>
         service

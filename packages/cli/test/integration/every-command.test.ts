@@ -124,7 +124,7 @@ const ROWS: Readonly<Record<string, () => Promise<void>>> = {
     await asAnn('put tree/a new')
     expect(await asAnn('ls tree/')).toBe('tree/ (1)\n└─ a\n')
     expect(await asAnn('history tree/a')).toMatch(/ann\n.*new\n.*root\n.*old\n$/)
-    expect(await asAnn('history tree/a --diff')).toContain('-old\n+new\n')
+    expect(await asAnn('history tree/a --diff')).toContain('old → new\n')
     await asAnn(`rollback tree/a --to ${revision} --yes --settle`)
     expect(await textOf('tree/a')).toBe('old')
   },
