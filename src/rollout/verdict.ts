@@ -96,7 +96,7 @@ function findingsOf(
 /** Explains why no request counts. */
 function silence({ denied, anonymous }: Tally): string {
   if (denied > 0)
-    return "Reports are denied. Grant the app's user write permission on `.rollout/report` under the prefix."
+    return "Reports are denied. That is expected for a preview. Otherwise, grant the app's user write permission on `.rollout/report` under the prefix."
   if (anonymous > 0)
     return `${count(anonymous, 'request')} had no user ID. Pass one to config.run or to the middleware.`
   return 'Waiting for requests. The app must serve them with config.run or the middleware.'

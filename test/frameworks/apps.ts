@@ -9,8 +9,8 @@ export interface App {
   readonly wrangler: object
   /** These include the route `/probe`, which lib/probe.server.js serves. */
   readonly files: Readonly<Record<string, string>>
-  /** The `build` script in package.json, if a tool runs it. */
-  readonly build?: string
+  /** The scripts in package.json, before `quorate init`. */
+  readonly scripts: Readonly<Record<string, string>>
   /** Paths that throw if `config.get()` has the banner `Broken`. Some still respond with 200. */
   readonly fragile: readonly string[]
   readonly controls?: readonly Control[]
@@ -59,6 +59,7 @@ export async function probe(request) {
 
 const SVELTE = { ...VITE, svelte: '5.63.0', '@sveltejs/vite-plugin-svelte': '7.4.0' }
 const SVELTEKIT = {
+  scripts: { dev: 'vite dev' },
   wrangler: {
     main: '.svelte-kit/cloudflare/_worker.js',
     assets: { binding: 'ASSETS', directory: '.svelte-kit/cloudflare' },
@@ -82,12 +83,16 @@ export async function load() {
 export const APPS: Readonly<Record<string, App>> = {
   'react-router': {
     title: 'React Router',
+    scripts: { dev: 'react-router dev' },
     packages: {
       ...{ ...REACT, ...VITE, 'react-router': '8.5.5', '@react-router/dev': '8.5.5' },
       ...{ '@cloudflare/vite-plugin': '1.72.0', isbot: '5.2.5' },
     },
     wrangler: { main: 'worker.js' },
     files: {
+      'vite.config.js': `import { cloudflare } from '@cloudflare/vite-plugin'
+import { reactRouter } from '@react-router/dev/vite'
+export default { plugins: [cloudflare({ viteEnvironment: { name: 'ssr' } }), reactRouter()] }`,
       'worker.js': `import { createRequestHandler } from 'react-router'
 const handle = createRequestHandler(() => import('virtual:react-router/server-build'), import.meta.env.MODE)
 export default { fetch: (request) => handle(request) }`,
@@ -106,9 +111,12 @@ export const loader = ({ request }) => probe(request)`,
   },
   astro: {
     title: 'Astro',
+    scripts: { dev: 'astro dev' },
     packages: { astro: '7.5.3', '@astrojs/cloudflare': '14.4.4' },
     wrangler: { main: '@astrojs/cloudflare/entrypoints/server' },
     files: {
+      'astro.config.js': `import cloudflare from '@astrojs/cloudflare'
+export default { adapter: cloudflare() }`,
       'src/pages/static.astro': '<p>Prerendered</p>',
       'src/pages/probe.js': `import { probe } from '../../lib/probe.server.js'
 export const prerender = false
@@ -156,7 +164,7 @@ export const load = () => ({ text })`,
   },
   next: {
     title: 'Next.js',
-    build: 'next build',
+    scripts: { dev: 'next dev', build: 'next build' },
     packages: { ...REACT, next: '16.4.6', '@opennextjs/cloudflare': '1.20.18' },
     wrangler: {
       main: '.open-next/worker.js',

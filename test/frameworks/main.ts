@@ -53,7 +53,7 @@ async function install(project: Project, app: App, tarballs: readonly string[]):
   for (const name of ['package-lock.json', 'node_modules/quorate', 'node_modules/@quorate'])
     rmSync(join(project.dir, name), { recursive: true, force: true })
   project.write({
-    'package.json': JSON.stringify({ type: 'module', scripts: { build: app.build } }),
+    'package.json': JSON.stringify({ type: 'module', scripts: app.scripts }),
   })
   const versions = Object.entries({ ...COMMON_PACKAGES, ...app.packages })
   const packages = [...versions.map((pair) => pair.join('@')), ...tarballs]
@@ -150,12 +150,15 @@ function stepsOf(project: Project, app: App, home: string, tarballs: readonly st
     assert.equal(/<h1[^>]*>(.*?)<\/h1>/.exec(await server.get('/'))?.[1], text)
   const isStopped = () => !existsSync(join(project.dir, DATA, 'members.json'))
   return {
-    'installs, and init adds the binding': () => install(project, app, tarballs),
+    'installs, and init sets up the app': () => install(project, app, tarballs),
     async 'builds without a cluster'() {
       await project.run(build)
       assert.ok(!existsSync(join(project.dir, DATA)), 'the build started a cluster')
       if (app.title !== 'React Router')
-        assert.match(await project.run('quorate init --yes', 1), /An edit to it would be lost/)
+        assert.match(
+          await project.run('quorate init --embedded --yes', 1),
+          /An edit to it would be lost/,
+        )
     },
     async 'works in development, where a second app can join'() {
       const server = await project.serve(dev)

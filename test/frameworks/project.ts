@@ -19,9 +19,9 @@ export function guideSection(title: string) {
   const commands: string[] = []
   for (const [, language, code = ''] of section.matchAll(/^```(\w+)\n(.*?)^```/gms)) {
     const path = /^(?:\/\/|<!--) (\S+)/m.exec(code)?.[1]
-    if (language === 'sh') commands.push(...(code.match(/(?<=^npx ).*?(?= *(#|$))/gm) ?? []))
-    // Use a free port instead of 2379.
-    else if (path) files[path] = code.replace('quorate()', "quorate({ args: ['--port', '0'] })")
+    if (language === 'sh')
+      commands.push(...(code.match(/(?:(?<=^npx )|^npm run ).*?(?= *(#|$))/gm) ?? []))
+    else if (path) files[path] = code
     else assert.fail(`a block in "${title}" has no path`)
   }
   return { files, commands }
@@ -117,7 +117,11 @@ export class Project {
   }
 
   /** Starts a server on a free port, and waits until it has printed its URL. */
-  async serve(command: string) {
+  async serve(line: string) {
+    // Run a script's own text, so that its cluster gets a free port too.
+    const [, script] = /^npm run (\w+)$/.exec(line) ?? []
+    const manifest = join(this.dir, 'package.json')
+    const command = script ? JSON.parse(readFileSync(manifest, 'utf8')).scripts[script] : line
     const port = await freePort()
     const inspector = command.includes('wrangler dev') ? ' --inspector-port 0' : ''
     const server = this.start(`${command} --port ${port}${inspector}`)

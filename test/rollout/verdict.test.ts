@@ -105,7 +105,7 @@ describe('sampling', () => {
     ['anonymous', '1 request had no user ID. Pass one to config.run or to the middleware.'],
     [
       'denied',
-      "Reports are denied. Grant the app's user write permission on `.rollout/report` under the prefix.",
+      "Reports are denied. That is expected for a preview. Otherwise, grant the app's user write permission on `.rollout/report` under the prefix.",
     ],
   ] as const)('%s reports are explained, and are no evidence', (outcome, reason) => {
     const tally = new Tally(1)

@@ -11,6 +11,7 @@ const MEMBERS = '[[durable_objects.bindings]]\nname = "MEMBERS"\nclass_name = "Q
 const MIGRATION = '[[migrations]]\ntag = "v1"\nnew_sqlite_classes = ["QuorateMember"]\n'
 const SERVICE = '[[services]]\nbinding = "Q"\nservice = "quorate"\n'
 const BOUND = '[[services]]\nbinding = "Q"\nservice = "config"\nentrypoint = "QuorateBinding"\n'
+const inPreviews = (table: string) => table.replace('[[', '[[previews.')
 const inProd = (table: string) => table.replace('[[', '[[env.prod.')
 
 test.each([
@@ -71,6 +72,13 @@ test.each([
     'failed',
     'outside the jurisdiction eu',
   ],
+  [`${BOUND}[previews]\n`, 'warning', 'previews have no binding'],
+  [BOUND + inPreviews(BOUND), 'warning', 'any branch can change its keys'],
+  [
+    `${BOUND}${inPreviews(BOUND)}props = { usr = "a" }\n`.replace('[[p', 'props.user = "app"\n$&'),
+    'failed',
+    'Q of previews has the unknown',
+  ],
   [SERVICE, 'failed', 'the public HTTP entry point'],
   [`${SERVICE}entrypoint = "QuorateBinding"\n`, 'passed', 'configured correctly'],
   [`${BOUND}props = { user = "app", prefx = "a/" }\n`, 'failed', 'unknown prop "prefx"'],
@@ -117,7 +125,7 @@ test('checks only the selected environment', async () => {
   vi.stubEnv('CLOUDFLARE_ENV', '')
   onTestFinished(() => void vi.unstubAllEnvs())
   expect(await check()).toMatchObject([
-    { state: 'failed', advice: expect.stringContaining('quorate init --service --env staging') },
+    { state: 'failed', advice: expect.stringContaining('Run: quorate init') },
   ])
 })
 

@@ -1,13 +1,22 @@
 /** `quorate init` adds its configuration and leaves everything else unchanged. */
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { projectFindings } from '../src/doctor/project.ts'
+import { withExport } from '../src/init/module.ts'
 import { programWith } from '../src/program.ts'
 import { findConfig, listAt } from '../src/project/config.ts'
-import { withExport } from '../src/project/module.ts'
+import { environmentOf } from '../src/project/environment.ts'
 
 const MODULE = `import { a } from "./a";\n\nexport default { fetch: () => new Response(a) };\n`
 
@@ -28,6 +37,8 @@ function createProject(files: Readonly<Record<string, string>>): string {
 async function init(...args: readonly string[]): Promise<void> {
   await (await programWith('init')).parseAsync(['init', ...args], { from: 'user' })
 }
+
+const printed = () => String(vi.mocked(process.stdout.write).mock.lastCall?.[0])
 
 const MINIMAL_TOML = 'name = "app" # mine\nmain = "index.ts"\n'
 const existingBinding = { name: 'ROOMS', class_name: 'Room' }
@@ -60,7 +71,7 @@ test.each([
 ])('adds a cluster to %s: %s', async (name, text) => {
   const dir = createProject({ [name]: text, 'index.ts': MODULE })
   const before = findConfig(dir).data
-  await init('--yes')
+  await init('--embedded', '--yes')
   const { data, text: after } = findConfig(dir)
   const bindings = listAt(data, ['durable_objects', 'bindings'])
   expect(bindings).toEqual([
@@ -74,8 +85,9 @@ test.each([
     ...(text.includes('nodejs_compat') ? ['nodejs_compat'] : []),
     'enable_request_signal',
   ])
-  const added = { compatibility_flags: 0, durable_objects: 0, migrations: 0 }
+  const added = { compatibility_flags: 0, durable_objects: 0, migrations: 0, vars: 0, previews: 0 }
   expect({ ...data, ...added }).toEqual({ ...before, ...added })
+  expect(data.vars).toEqual({ ...Object(before.vars), QUORATE_ENVIRONMENT: 'production' })
   if (text.includes('mine')) expect(after).toContain('mine')
   expect(readFileSync(join(dir, 'index.ts'), 'utf8')).toBe(
     MODULE.replace('\n\n', '\n\nexport { QuorateMember } from "quorate";\n\n'),
@@ -85,9 +97,9 @@ test.each([
   expect(findConfig(dir).text).toBe(after)
 })
 
-test('--service adds a binding and changes no module', async () => {
+test('adds a service binding by default, and changes no module', async () => {
   const dir = createProject({ 'wrangler.toml': MINIMAL_TOML })
-  await init('--service', '--yes')
+  await init('--yes')
   expect(listAt(findConfig(dir).data, ['services'])).toEqual([
     {
       binding: 'QUORATE',
@@ -96,8 +108,8 @@ test('--service adds a binding and changes no module', async () => {
       props: { user: 'app' },
     },
   ])
-  await init('--service')
-  await expect(init('--service', 'other', '--yes')).rejects.toThrow('a different binding')
+  await init()
+  await expect(init('--service', 'other', '--yes')).rejects.toThrow('and refers to quorate.')
 })
 
 test.each([
@@ -105,7 +117,7 @@ test.each([
   ['wrangler.toml', 'services = [{ binding = "A", service = "a" }]\n'],
 ])('a binding in %s names the chosen user and cluster', async (name, text) => {
   const dir = createProject({ [name]: text })
-  await init('--service', '--app-user', 'shop', '--cluster-name', 'prod', '--yes')
+  await init('--app-user', 'shop', '--cluster-name', 'prod', '--yes')
   expect(listAt(findConfig(dir).data, ['services']).at(-1)?.props).toEqual({
     user: 'shop',
     cluster: 'prod',
@@ -118,19 +130,23 @@ const servicesIn = (dir: string, name: string) =>
 test.each([
   ['wrangler.jsonc', '{ "env": { "staging": {}, "production": { "vars": { "A": "b" } } } }'],
   ['wrangler.toml', '[env.staging]\nservices = []\n[env.production.vars]\nA = "b"\n'],
-])('--service binds each environment in %s to a deployment of its own', async (name, text) => {
+])('binds each environment in %s to a deployment of its own', async (name, text) => {
   const dir = createProject({ [name]: text })
   await init('--service', 'live', '--env', 'production', '--app-user', 'shop', '--yes')
-  expect([...servicesIn(dir, ''), ...servicesIn(dir, 'staging')]).toEqual([])
-  await init('--service', '--yes')
-  vi.stubEnv('CLOUDFLARE_ENV', 'qa')
-  onTestFinished(() => void vi.unstubAllEnvs())
-  await init('--service', '--yes')
-  vi.unstubAllEnvs()
-  const services = ['quorate', 'quorate-staging', 'live', 'quorate-qa']
-  expect(['', 'staging', 'production', 'qa'].flatMap((env) => servicesIn(dir, env))).toMatchObject(
-    services.map((service) => ({ binding: 'QUORATE', service, props: { user: 'shop' } })),
-  )
+  await init('--env', 'qa', '--env', 'demo', '--yes')
+  const expected = [
+    ['', 'quorate', 'app'],
+    ['staging', 'quorate-staging', 'app'],
+    ['production', 'live', 'shop'],
+    ['qa', 'quorate-qa', 'app'],
+    ['demo', 'quorate-demo', 'app'],
+  ] as const
+  for (const [env, service, user] of expected) {
+    const binding = { binding: 'QUORATE', service, entrypoint: 'QuorateBinding' }
+    const { services, previews } = environmentOf(findConfig(dir), env).data
+    expect(services).toEqual([{ ...binding, props: { user } }])
+    expect(previews).toEqual({ services: [{ ...binding, props: { user: `${user}-preview` } }] })
+  }
   expect(await projectFindings(dir)).toMatchObject([{ state: 'passed' }])
 })
 
@@ -138,15 +154,47 @@ test("an environment's binding keeps the name and the restrictions of the top le
   const props = { user: 'shop', prefix: 'shop/' }
   const binding = { binding: 'Q', service: 'store', entrypoint: 'QuorateBinding', props }
   const dir = createProject({ 'wrangler.json': JSON.stringify({ services: [binding] }) })
-  await init('--service', '-e', 'staging', '--yes')
+  await init('-e', 'staging', '--yes')
   expect(servicesIn(dir, 'staging')).toEqual([{ ...binding, service: 'store-staging' }])
+  expect(listAt(findConfig(dir).data, ['previews', 'services'])).toEqual([
+    { ...binding, props: { user: 'shop-preview', prefix: 'shop/' } },
+  ])
+})
+
+test('an environment keeps the previews that it inherits', async () => {
+  const dir = createProject({ 'wrangler.toml': '[previews.vars]\nA = "b"\n[env.staging]\n' })
+  await init('--yes')
+  expect(environmentOf(findConfig(dir), 'staging').data.previews).toMatchObject({
+    vars: { A: 'b' },
+    services: [{ binding: 'QUORATE', props: { user: 'app-preview' } }],
+  })
+})
+
+test('names what a new environment does not inherit', async () => {
+  const config = {
+    vars: { MODE: 'a' },
+    d1_databases: [{ binding: 'DB', database_name: 'shop' }],
+    durable_objects: { bindings: [{ name: 'ROOMS', class_name: 'Room' }] },
+    queues: { producers: [{ binding: 'JOBS', queue: 'jobs' }], consumers: [{ queue: 'jobs' }] },
+    workflows: [{ name: 'orders', binding: 'ORDERS', class_name: 'Orders' }],
+    ai: { binding: 'AI' },
+    assets: { binding: 'ASSETS', directory: 'public' },
+  }
+  const dir = createProject({ 'wrangler.json': JSON.stringify(config) })
+  await init('--env', 'staging', '--yes')
+  const missing =
+    'AI (ai), DB (d1_databases), ROOMS (durable_objects), JOBS (queues), MODE (vars), ORDERS (workflows)'
+  expect(printed()).toContain(`env.staging does not inherit ${missing}. `)
+  expect(await projectFindings(dir)).toMatchObject([
+    { state: 'warning', message: `wrangler.json: env.staging: lacks the top level's ${missing}` },
+  ])
 })
 
 test('embeds a cluster in environments that inherit or override settings', async () => {
   const own = 'main = "own.ts"\ncompatibility_flags = ["nodejs_compat"]\nmigrations = []\n'
   const text = `${MINIMAL_TOML}[env.a]\n[env.b]\n${own}`
   const dir = createProject({ 'wrangler.toml': text, 'index.ts': MODULE, 'own.ts': MODULE })
-  await init('--yes')
+  await init('--embedded', '--yes')
   expect(await projectFindings(dir)).toMatchObject([{ state: 'passed' }])
   expect(Object.keys(Object(findConfig(dir).data.env).a)).toEqual(['durable_objects', 'vars'])
   expect(listAt(findConfig(dir).data, ['migrations'])).toHaveLength(1)
@@ -161,21 +209,28 @@ test.each([
   ],
   ['wrangler.toml', `${MINIMAL_TOML}[env.prod]\n[env.qa.vars]\nA = "b"\n`],
   ['wrangler.toml', `${MINIMAL_TOML}[env.prod]\n[env.qa]\nvars = { A = "b" }\n`],
-])('an embedded cluster stays warm only in production: %s, %#', async (name, text) => {
-  const dir = createProject({ [name]: text, 'index.ts': MODULE })
-  await init('--yes')
-  const { vars, env } = findConfig(dir).data
-  expect([vars, Object(env).prod.vars, Object(env).qa.vars]).toEqual([
-    undefined,
-    undefined,
-    { A: 'b', QUORATE_KEEP_WARM: 'off' },
-  ])
-})
+])(
+  'an embedded cluster knows its environment, and is warm only in production: %s, %#',
+  async (name, text) => {
+    const dir = createProject({ [name]: text, 'index.ts': MODULE })
+    await init('--embedded', '--yes')
+    const { vars, env } = findConfig(dir).data
+    expect([vars, Object(env).prod.vars, Object(env).qa.vars]).toEqual([
+      undefined,
+      { QUORATE_ENVIRONMENT: 'prod' },
+      { A: 'b', QUORATE_ENVIRONMENT: 'qa', QUORATE_KEEP_WARM: 'off' },
+    ])
+    expect(environmentOf(findConfig(dir), 'prod').data.previews).toEqual({
+      durable_objects: { bindings: [{ name: 'MEMBERS', class_name: 'QuorateMember' }] },
+      vars: { QUORATE_ENVIRONMENT: 'preview', QUORATE_KEEP_WARM: 'off' },
+    })
+  },
+)
 
 test('an existing binding without a user is reported', async () => {
   const service = 'binding = "QUORATE"\nservice = "quorate"\nentrypoint = "QuorateBinding"\n'
   createProject({ 'wrangler.toml': `[[services]]\n${service}` })
-  await init('--service')
+  await init('--yes')
   expect(process.stderr.write).toHaveBeenCalledWith(expect.stringContaining('no props.user'))
 })
 
@@ -185,20 +240,25 @@ test.each([
 ])('does not add enable_request_signal to %j', async (line) => {
   const dir = createProject({ 'wrangler.toml': line + MINIMAL_TOML, 'index.ts': MODULE })
   const { compatibility_flags: before } = findConfig(dir).data
-  await init('--yes')
+  await init('--embedded', '--yes')
   expect(findConfig(dir).data.compatibility_flags).toEqual(before)
 })
 
 test('changes nothing unless every step can succeed', async () => {
   const dir = createProject({ 'wrangler.toml': MINIMAL_TOML })
-  await expect(init('--yes')).rejects.toThrow('no "main" module')
+  await expect(init('--embedded', '--yes')).rejects.toThrow('no "main" module')
   writeFileSync(join(dir, 'index.ts'), MODULE)
   // Without --yes, the change is not confirmed.
   await expect(init()).rejects.toThrow('Nothing was changed')
   expect(readFileSync(join(dir, 'index.ts'), 'utf8')).toBe(MODULE)
   expect(findConfig(dir).text).toBe(MINIMAL_TOML)
+  // The last new file cannot be written.
+  symlinkSync('missing', join(dir, 'settings.json'))
+  await expect(init('--yes')).rejects.toThrow('Nothing was changed: EEXIST')
+  expect(findConfig(dir).text).toBe(MINIMAL_TOML)
+  expect(readdirSync(dir).sort()).toEqual(['index.ts', 'settings.json', 'wrangler.toml'])
   createProject({})
-  await expect(init('--yes')).rejects.toThrow('No wrangler.jsonc or wrangler.toml')
+  await expect(init('--embedded', '--yes')).rejects.toThrow('No wrangler.jsonc or wrangler.toml')
 })
 
 test.each(['.open-next/worker.js', './dist/index.js', 'ignored/index.js'])(
@@ -207,49 +267,140 @@ test.each(['.open-next/worker.js', './dist/index.js', 'ignored/index.js'])(
     const files = { 'wrangler.toml': `main = "${main}"\n`, '.gitignore': 'ignored\n' }
     const dir = createProject({ ...files, [main]: MODULE })
     execFileSync('git', ['init', '--quiet'], { cwd: dir })
-    await expect(init('--yes')).rejects.toThrow('An edit to it would be lost')
+    await expect(init('--embedded', '--yes')).rejects.toThrow('An edit to it would be lost')
     expect(readFileSync(join(dir, main), 'utf8')).toBe(MODULE)
     expect(findConfig(dir).text).toBe(files['wrangler.toml'])
     rmSync(join(dir, main))
-    await expect(init('--yes')).rejects.toThrow('An edit to it would be lost')
+    await expect(init('--embedded', '--yes')).rejects.toThrow('An edit to it would be lost')
   },
 )
 
 test.each([
   ['2024-04-02', ['rpc']],
   ['2024-04-03', undefined],
-])('with the compatibility date %s, --service adds the flags %j', async (date, flags) => {
+])('with the compatibility date %s, init adds the flags %j', async (date, flags) => {
   const dir = createProject({ 'wrangler.toml': `compatibility_date = "${date}"\n` })
-  await init('--service', '--yes')
-  await init('--service')
+  await init('--yes')
+  await init()
   expect(findConfig(dir).data.compatibility_flags).toEqual(flags)
 })
 
+const manifest = (fields: object) => ({
+  'wrangler.toml': MINIMAL_TOML,
+  'package.json': `${JSON.stringify(fields, null, '\t')}\n`,
+})
+const read = (dir: string, name: string) => readFileSync(join(dir, name), 'utf8')
+const DEV = 'quorate dev --'
+const PUBLISH = 'quorate config publish --'
+
 test.each([
-  ['index.ts', /Install quorate and @quorate.client.*-- wrangler dev/s, /Vite/],
-  ['node_modules/@quorate/client/package.json', /Install quorate \(/, /Install.*client/],
-  ['node_modules/quorate/package.json', /Install @quorate.client/, /Install quorate/],
-  ['vite.config.ts', /quorate\/vite/, /wrangler dev/],
-  ['next.config.mjs', /getCloudflareContext.*-- next dev/s, /cloudflare:workers/],
-])('the advice suits a project that has %s', async (file, right, wrong) => {
-  createProject({ 'wrangler.toml': MINIMAL_TOML, [file]: '' })
-  await init('--service', '--yes')
-  const advice = String(vi.mocked(process.stdout.write).mock.lastCall?.[0])
-  expect(advice).toMatch(right)
-  expect(advice).not.toMatch(wrong)
+  ['dev', 'wrangler dev', `${DEV} wrangler dev`],
+  ['dev', 'npm run seed && A=b npx wrangler dev', `npm run seed && A=b ${DEV} npx wrangler dev`],
+  ['dev', 'vite', `${DEV} vite`],
+  ['dev', 'next dev --turbopack', `${DEV} next dev --turbopack`],
+  ['dev', 'PORT=3001 next dev', 'PORT=3001 quorate dev --port 2379 -- next dev'],
+  ['preview', 'vite build && vite preview', `vite build && ${DEV} vite preview`],
+  ['deploy', 'wrangler deploy --minify', `${PUBLISH} wrangler deploy --minify`],
+  ['deploy', 'npm run build && wrangler deploy', `npm run build && ${PUBLISH} wrangler deploy`],
+  [
+    'deploy',
+    'opennextjs-cloudflare build && opennextjs-cloudflare deploy',
+    `opennextjs-cloudflare build && ${PUBLISH} opennextjs-cloudflare deploy`,
+  ],
+  [
+    'deploy:qa',
+    'CLOUDFLARE_ENV=qa wrangler deploy',
+    `CLOUDFLARE_ENV=qa ${PUBLISH} wrangler deploy`,
+  ],
+  ['check', 'wrangler deploy --dry-run', 'wrangler deploy --dry-run'],
+])('changes the script %s from "%s" to "%s", once', async (name, before, after) => {
+  const scripts = { dev: 'wrangler dev', deploy: 'wrangler deploy', [name]: before }
+  const dir = createProject(manifest({ scripts, dependencies: { zod: '4' } }))
+  await init('--yes')
+  const wrapped = {
+    dev: `${DEV} wrangler dev`,
+    deploy: `${PUBLISH} wrangler deploy`,
+    [name]: after,
+  }
+  expect(read(dir, 'package.json')).toBe(
+    manifest({ scripts: wrapped, dependencies: { zod: '4' } })['package.json'],
+  )
+  await init()
+  expect(printed()).toBe('Nothing was changed.\n')
 })
 
 test.each([
-  ['2.70.4', "getRequestEvent } from '$app/server'"],
-  ['3.2.0', "env } from 'cloudflare:workers'"],
-])('the advice for SvelteKit %s imports { %s', async (version, source) => {
-  const manifest = JSON.stringify({ version })
-  createProject({
-    'wrangler.toml': MINIMAL_TOML,
-    'node_modules/@sveltejs/kit/package.json': manifest,
+  ['dev', 'concurrently "a && wrangler dev" "b"'],
+  ['dev', 'node dev.js'],
+  ['deploy', 'cd api && wrangler deploy'],
+  ['deploy', 'wrangler deploy -c other.toml'],
+  ['deploy', 'wrangler deployments list'],
+  ['deploy:qa', 'CLOUDFLARE_ENV=qa vite build && wrangler deploy'],
+])('says what to add to the script %s: %s', async (name, text) => {
+  const dir = createProject(manifest({ scripts: { [name]: text } }))
+  await init('--yes')
+  expect(JSON.parse(read(dir, 'package.json')).scripts[name]).toBe(text)
+  expect(printed().match(/Edit the script "\S+"/g)).toEqual([`Edit the script "${name}"`])
+})
+
+test('adds no deploy script that would skip the build, and no second cluster', async () => {
+  const files = manifest({ scripts: { dev: 'vite', build: 'vite build' } })
+  const dir = createProject({
+    ...files,
+    'vite.config.ts': "import { quorate } from 'quorate/vite'",
   })
-  await init('--service', '--yes')
-  expect(String(vi.mocked(process.stdout.write).mock.lastCall?.[0])).toContain(source)
+  await init('--yes')
+  expect(read(dir, 'package.json')).toBe(files['package.json'])
+  expect(printed().match(/Edit the script "\S+"/g)).toEqual(['Edit the script "deploy"'])
+})
+
+test.each([
+  ['package-lock.json', 'npm run deploy -- --env staging'],
+  ['pnpm-lock.yaml', 'pnpm run deploy --env staging'],
+  ['vite.config.ts', 'CLOUDFLARE_ENV=staging npm run deploy'],
+])('with %s, the command to deploy is "%s"', async (file, command) => {
+  createProject({ ...manifest({}), [file]: '' })
+  await init('--env', 'staging', '--yes')
+  expect(printed()).toContain(`\n  ${command}\n`)
+})
+
+test.each([
+  ['^4.1.0', 'zod', undefined],
+  ['3.25.67', 'zod/v4', undefined],
+  ['~3.24.1', 'zod/v4', 'npm install zod@3'],
+  [undefined, 'zod/v4', 'npm install zod'],
+])('with Zod %s, the definition imports %s, and the advice is %s', async (zod, id, advice) => {
+  const dir = createProject(manifest({ dependencies: { zod } }))
+  await init('--yes')
+  expect(read(dir, 'quorate.config.js')).toContain(`import * as z from '${id}'\n`)
+  expect(/Run: (.*)/.exec(printed())?.[1]).toBe(advice)
+})
+
+test('keeps a definition, and a file that only has the name of a values file', async () => {
+  const dir = createProject({ ...manifest({}), 'settings.json': '[]' })
+  await init('--yes')
+  expect(read(dir, 'settings.json')).toBe('[]')
+  expect(read(dir, 'quorate.config.js')).toContain("quorateSettings = defineConfig('app/'")
+  const own = createProject({ ...manifest({}), 'quorate.config.mts': 'mine' })
+  await init('--yes')
+  expect(readdirSync(own).sort()).toEqual(['package.json', 'quorate.config.mts', 'wrangler.toml'])
+  expect(read(own, 'quorate.config.mts')).toBe('mine')
+})
+
+test.each([
+  'declare namespace Cloudflare {\n\tinterface Env {$\n\t\tDB: D1Database;\n\t}\n}\n',
+  'interface __BaseEnv_Env {$\n\tDB: D1Database;\n}\ndeclare namespace Cloudflare {\n\tinterface Env extends __BaseEnv_Env {}\n}\n',
+])("adds the binding to Wrangler's types instead of declaring it twice: %#", async (body) => {
+  const text = `// Generated by Wrangler by running \`wrangler types\`\n${body}`
+  const types = { 'tsconfig.json': '{}', 'worker-configuration.d.ts': text.replace('$', '') }
+  const dir = createProject({ ...manifest({}), ...types })
+  await init('--yes')
+  await init()
+  const indent = /\t+(?=DB)/.exec(body)
+  expect(read(dir, 'worker-configuration.d.ts')).toBe(
+    text.replace('$', `\n${indent}QUORATE: import('@quorate/client').Binding;`),
+  )
+  expect(readdirSync(dir)).not.toContain('quorate-env.d.ts')
 })
 
 test('inserts the export below the imports, or at the top if there are none', () => {
@@ -263,9 +414,7 @@ test('inserts the export below the imports, or at the top if there are none', ()
 
 test('--app-user fails if the existing binding acts as another user', async () => {
   createProject({ 'wrangler.toml': 'name = "shop"\n' })
-  await init('--service', '--yes')
-  await expect(init('--service', '--app-user', 'shop', '--yes')).rejects.toThrow(
-    'does not act as the user shop',
-  )
-  await init('--service', '--app-user', 'app', '--yes')
+  await init('--yes')
+  await expect(init('--app-user', 'shop', '--yes')).rejects.toThrow('does not act as the user shop')
+  await init('--app-user', 'app', '--yes')
 })

@@ -54,14 +54,13 @@ async function create(dir: string, { embedded, install, start }: CreateOptions):
   const reported = manager === 'bun' ? undefined : / node\/v(\d+)/.exec(agent)?.[1]
   const node = Number.parseInt(reported ?? process.versions.node, 10)
   const needsNode = node < WRANGLER_MIN_NODE
-  const variant = embedded ? 'embedded' : 'binding'
 
   await withDeferredSignals(async (signal) => {
     const undo = claim(app)
     try {
       warn(`Creating ${name} in ${app}\n`)
-      copyTemplate(app, variant, manager)
-      writeManifest(app, variant, manager, await ownPackages(app, signal), needsNode)
+      writeManifest(app, manager, await ownPackages(app, signal), needsNode)
+      copyTemplate(app, embedded ? 'embedded' : 'binding', manager)
       if (needsNode) warn(`Wrangler does not run on Node ${node}, so the app gets a newer Node.\n`)
       if (!install) return
       warn(`Installing dependencies with ${manager}\n`)

@@ -40,12 +40,13 @@ import {
 import { CommandError, EXIT } from '../errors.ts'
 import { environmentFlag, type Globals, globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
+import { deployCommand, readApp } from '../init/app.ts'
 import { type Login, readLogin, saveLogin } from '../logins.ts'
 import { shellWord } from '../output/shell.ts'
 import { show, write } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
 import { jurisdictionOption, placementEnv, printWarnings, warnAboutRegions } from '../placement.ts'
-import { APP_USER, DEFAULT_SERVICE, serviceEntry } from '../project/binding.ts'
+import { APP_USER, DEFAULT_SERVICE, previewUser, serviceEntry } from '../project/binding.ts'
 import {
   type Deployment,
   defaultWorker,
@@ -264,6 +265,7 @@ function formatSteps(plan: Plan): string {
   Set its secret ${SECRET} to ${password === undefined ? 'a random password' : 'your password'}.
   Create the cluster ${cluster}.
   Add the user ${binding.props.user}, who has no password and may write all keys but schemas.
+  Add the user ${previewUser(binding.props.user)}, who may only read.
 ${addReplicas}If it exists:
   Upload a new version with the bindings of the deployed version.
   Send all traffic to the new version.
@@ -504,7 +506,7 @@ function formatResult(plan: Plan, { url, password, isSaved, notes }: DeployResul
   const steps = [
     ...(deployment.service === name ? [] : [['Bind your app', init]]),
     ...(isSaved ? [] : [['Log in', login]]),
-    ['Deploy your app', `npm run deploy${envFlag && ` --${envFlag}`}`],
+    ['Deploy your app', deployCommand(readApp(deployment.key.folder ?? '.'), environment)],
     ['Add a colleague', `quorate user allow <name> <prefix> ${target}`],
     ['Test Quorate', `quorate verify ${target}`],
   ]

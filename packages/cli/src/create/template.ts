@@ -2,17 +2,14 @@
 import { cpSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import repository from '../../../../package.json' with { type: 'json' }
+import { applyAll } from '../init/edit.ts'
+import { planSetup } from '../init/setup.ts'
+import { findConfig } from '../project/config.ts'
 import { TEMPLATE } from './packages.ts'
 
 export type Variant = 'binding' | 'embedded'
 
-const DEV = {
-  binding: 'quorate dev -- wrangler dev',
-  // The empty URL disables the data center lookup, which does not apply locally.
-  embedded: 'quorate dev -- wrangler dev --var QUORATE_TRACE_URL:',
-}
-
-/** Copies the common files and those of the variant into `app`. */
+/** Copies the common files and those of the variant into `app`, and sets it up as `init` does. */
 export function copyTemplate(app: string, variant: Variant, manager: string): void {
   const folders = ['common', variant].map((name) => join(TEMPLATE, name))
   for (const folder of folders) cpSync(folder, app, { recursive: true })
@@ -25,12 +22,12 @@ export function copyTemplate(app: string, variant: Variant, manager: string): vo
   }
   render('README.md', folders)
   render('wrangler.jsonc', [app])
+  applyAll(planSetup(findConfig(app), [], { embedded: variant === 'embedded' }).edits)
 }
 
 /** Writes package.json, with the versions that Quorate itself is tested with. */
 export function writeManifest(
   app: string,
-  variant: Variant,
   manager: string,
   own: Readonly<Record<string, string>>,
   needsNode: boolean,
@@ -49,9 +46,7 @@ export function writeManifest(
     private: true,
     type: 'module',
     scripts: {
-      dev: DEV[variant],
       test: 'tsc && vitest run',
-      deploy: 'quorate config publish -- wrangler deploy',
     },
     dependencies: { ...own, ...pinned('hono', 'zod') },
     // The local cluster and the tests use Wrangler's workerd.

@@ -34,11 +34,11 @@ export interface Deployment {
 }
 
 /** Returns the bindings in an environment's settings that are meant for Quorate. */
-export function bindingsIn(data: Config['data']): Binding[] {
+export function bindingsIn(data: Config['data'], suffix = ''): Binding[] {
   return listAt(data, ['services'])
     .filter(({ service, entrypoint }) => entrypoint === ENTRYPOINT || service === DEFAULT_SERVICE)
     .map(({ binding, service, entrypoint, props = {} }) => {
-      return { title: `the binding ${binding}`, service, entrypoint, props }
+      return { title: `the binding ${binding}${suffix}`, service, entrypoint, props }
     })
 }
 
@@ -89,7 +89,7 @@ export async function userFindings(binding: Binding, deployment: Deployment): Pr
   }
   if (needsUser === undefined) return []
   const client = await clientTo(urls, globals, { cluster })
-  const create = `quorate --endpoints ${urls[0]} --cluster-name ${cluster} --password <password> deploy --name ${service} --app-user ${user}`
+  const create = `quorate --endpoints ${urls[0]} --cluster-name ${cluster} --password <password> deploy --name ${service} --app-user ${user.replace(/-preview$/, '')}`
   try {
     if (!needsUser && !(await client.call(AuthStatus, {})).enabled) return []
     const { roles } = await client.call(UserGet, { name: user })

@@ -13,7 +13,7 @@ import {
 } from '../../../../src/cluster/regions.ts'
 import { parseReplica } from '../../../../src/cluster/replicas.ts'
 import { placementEnv } from '../placement.ts'
-import { hasMembers } from '../project/binding.ts'
+import { bindingsOf, hasMembers } from '../project/binding.ts'
 import {
   type Config,
   configFile,
@@ -30,6 +30,7 @@ import {
   selectedName,
 } from '../project/environment.ts'
 import { defaultDataDir } from '../project/local.ts'
+import { describeUninherited } from '../project/uninherited.ts'
 import { bindingFindings, bindingsIn, type Deployment, userFindings } from './bindings.ts'
 import { type Finding, failure, faultToleranceFindings, passed, warning } from './finding.ts'
 
@@ -71,6 +72,7 @@ async function configFindings(
   for (const environment of only ? [only] : all)
     for (const item of [
       ...missingFindings(environment, all),
+      ...uninheritedFindings(config, environment),
       ...(await environmentFindings(environment, deployment, selected)),
     ])
       findings.push({ ...item, message: `${titleOf(environment)}: ${item.message}` })
@@ -86,19 +88,47 @@ function missingFindings({ name, data }: Environment, all: readonly Environment[
   ]
   const model = all.find((other) => titlesIn(other.data).length > 0)
   if (model === undefined) {
-    const advice = 'Run "quorate init" to add an embedded cluster or a service binding.'
+    const advice = 'Run "quorate init" to set it up.'
     return [warning('the Worker does not use Quorate', advice)]
   }
   const own = titlesIn(data)
   // One environment may embed a cluster while another binds to a deployment.
   if (own.length > 0 && hasMembers(data) !== hasMembers(model.data)) return []
-  const init = `quorate init${hasMembers(model.data) ? '' : ' --service'} --env ${name || '""'}`
   // Many projects never deploy the top level.
   const report = name === '' ? warning : failure
   return titlesIn(model.data)
     .filter((title) => !own.includes(title))
     .map((title) =>
-      report(`${title} is missing`, `Environments do not share bindings. Run: ${init}`),
+      report(`${title} is missing`, 'Environments do not share bindings. Run: quorate init'),
+    )
+}
+
+function uninheritedFindings(config: Config, { name }: Environment): Finding[] {
+  const missing = describeUninherited(config, name)
+  const advice = 'Environments inherit no bindings or variables. Add those that this one needs.'
+  return missing ? [warning(`lacks the top level's ${missing}`, advice)] : []
+}
+
+/** Without a `previews` block, Wrangler creates no previews. */
+function previewFindings(data: Config['data']): Finding[] {
+  if (data.previews === undefined) return []
+  const previews = Object(data.previews)
+  const own = bindingsOf(previews)
+  if (
+    own.length === 0 &&
+    !hasMembers(previews) &&
+    (hasMembers(data) || bindingsOf(data).length > 0)
+  )
+    return [warning('previews have no binding to Quorate', 'Run: quorate init')]
+  const identity = ({ service, props }: Config['data']) =>
+    [service, Object(props).cluster, Object(props).user].join()
+  return own
+    .filter((binding) => bindingsOf(data).map(identity).includes(identity(binding)))
+    .map(({ binding }) =>
+      warning(
+        `the binding ${binding} of previews has the app's own user, so any branch can change its keys`,
+        'Remove it from previews, and run: quorate init',
+      ),
     )
 }
 
@@ -112,7 +142,8 @@ async function environmentFindings(
   const flag = target === undefined ? '' : ` --env="${target}"`
   const findings = secretFindings(data, (secret) => `npx wrangler secret put ${secret}${flag}`)
   const bindings = bindingsIn(data)
-  for (const binding of bindings) {
+  findings.push(...previewFindings(data))
+  for (const binding of [...bindings, ...bindingsIn(Object(data.previews), ' of previews')]) {
     const errors = bindingFindings(binding)
     findings.push(...errors)
     if (errors.length === 0 && deployment)

@@ -129,12 +129,17 @@ function withEntry(data: Table, { path, entry, isTable = false }: Addition): Tab
 }
 
 function addToJSON(text: string, { path, entry, isTable }: Addition): string[] {
+  const set = (current: string, [key, value]: readonly [string | number, unknown]) =>
+    setInJSON(current, [...path, key], value)
+  return [isTable ? Object.entries(entry).reduce(set, text) : set(text, [-1, entry])]
+}
+
+/** Sets a value in the style of the JSON text. The index -1 appends to a list. */
+export function setInJSON(text: string, path: (string | number)[], value: unknown): string {
   const insertSpaces = !/^\t/m.test(text)
   const tabSize = /^( +)"/m.exec(text)?.[1]?.length ?? 2
   const formattingOptions = { insertSpaces, tabSize, eol: text.includes('\r\n') ? '\r\n' : '\n' }
-  const set = (current: string, [key, value]: readonly [string | number, unknown]) =>
-    applyEdits(current, modify(current, [...path, key], value, { formattingOptions }))
-  return [isTable ? Object.entries(entry).reduce(set, text) : set(text, [-1, entry])]
+  return applyEdits(text, modify(text, path, value, { formattingOptions }))
 }
 
 /**

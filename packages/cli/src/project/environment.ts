@@ -13,8 +13,12 @@ export interface Environment {
   readonly pathOf: (path: readonly string[]) => readonly string[]
 }
 
-/** The settings that Quorate reads and that an environment does not inherit. */
-const NOT_INHERITED = ['services', 'durable_objects', 'vars']
+/** The settings for bindings and variables, which an environment does not inherit. */
+export const NOT_INHERITED = `agent_memory ai ai_search ai_search_namespaces analytics
+  analytics_engine_datasets artifacts browser d1_databases define dispatch_namespaces
+  durable_objects flagship hyperdrive images k2 kv_namespaces media mtls_certificates pipelines
+  queues r2_buckets ratelimits secrets_store_secrets send_email services stream unsafe vars
+  vectorize version_metadata vpc_networks vpc_services worker_loaders workflows`.split(/\s+/)
 
 /** Returns the values of `--env` and `-e` in another program's command line. */
 export function environmentsIn(words: readonly string[]): string[] {

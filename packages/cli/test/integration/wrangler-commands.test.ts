@@ -18,14 +18,14 @@ const IGNORED = /^wrangler (dev|types|whoami|and|cannot|configuration|is|warns)\
 
 /** The commands that are meant for the Worker in the current folder. All others are for Quorate. */
 const FOR_THE_FOLDER: Readonly<Record<string, readonly string[]>> = {
-  'docs/getting-started/workers.md': ['deploy'],
+  'docs/getting-started/workers.md': ['deploy', 'secret put SECRET'],
   'docs/guides/deploying.md': ['deploy', 'secret put SECRET'],
   'docs/guides/environments.md': ['deploy'],
   'docs/reference/cli.md': ['deploy --env staging'],
   'examples/embedded/README.md': ['deploy'],
   'packages/cli/src/commands/config.ts': ['deploy --env staging'],
   'packages/cli/src/target.ts': ['deploy'],
-  'packages/cli/src/create/template.ts': ['deploy'],
+  'packages/cli/src/init/scripts.ts': ['deploy'],
   'packages/cli/template/embedded/README.md': ['deploy', 'secret put SECRET'],
 }
 
@@ -35,7 +35,7 @@ const sources = execFileSync('git', ['grep', '-Il', '--untracked', 'wrangler', '
   encoding: 'utf8',
 })
   .split('\n')
-  .filter((file) => file !== '' && !file.endsWith('CHANGELOG.md'))
+  .filter((file) => file !== '' && !/^\.changeset\/|CHANGELOG\.md$/.test(file))
   .map((file) => ({ file, source: printedText(file) }))
 
 /** Returns code without its comments, or Markdown with each command on one line. */

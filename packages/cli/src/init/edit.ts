@@ -7,15 +7,25 @@ import { type Paint, printable } from '../output/terminal.ts'
 
 export interface Edit {
   readonly file: string
-  readonly before: string
+  /** Undefined for a new file. */
+  readonly before?: string
   readonly after: string
+}
+
+export interface Changes {
+  readonly edits: readonly Edit[]
+  /** What the user has to do by hand. */
+  readonly notes: readonly string[]
 }
 
 /** Formats an edit as a unified diff. */
 export function diffEdit({ file, before, after }: Edit, paint: Paint): string {
   const name = relative('', file)
-  const head = [`--- ${name}`, `+++ ${name}`].map((line) => `${paint('bold', line)}\n`)
-  return head.join('') + diffTexts(printable(before, true), printable(after, true), paint)
+  const head = [`--- ${before === undefined ? '/dev/null' : name}`, `+++ ${name}`]
+  return (
+    head.map((line) => `${paint('bold', line)}\n`).join('') +
+    diffTexts(printable(before ?? '', true), printable(after, true), paint)
+  )
 }
 
 /** Applies all edits. If one fails, rolls back the earlier ones. */
@@ -23,13 +33,17 @@ export function applyAll(edits: readonly Edit[]): void {
   const done: Edit[] = []
   try {
     for (const edit of edits) {
-      if (readFileSync(edit.file, 'utf8') !== edit.before)
-        throw new Error(`${relative('', edit.file)} was modified by another process`)
-      replace(edit.file, edit.after)
+      const { file, before, after } = edit
+      if (before === undefined) writeFileSync(file, after, { flag: 'wx' })
+      else if (readFileSync(file, 'utf8') === before) replace(file, after)
+      else throw new Error(`${relative('', file)} was modified by another process`)
       done.push(edit)
     }
   } catch (error) {
-    for (const { file, before } of done) replace(file, before)
+    for (const { file, before } of done) {
+      if (before === undefined) rmSync(file)
+      else replace(file, before)
+    }
     throw new CommandError(`Nothing was changed: ${(error as Error).message}`)
   }
 }

@@ -1,27 +1,39 @@
-/** The part of `quorate init` that adds service bindings to an environment. */
+/** The part of the setup that adds service bindings to an environment. */
 import { relative } from 'node:path'
 import { CommandError } from '../errors.ts'
 import { warn } from '../output/terminal.ts'
-import { bindingsOf, DEFAULT_SERVICE, ENTRYPOINT, serviceEntry } from './binding.ts'
-import { type Addition, type Config, listAt } from './config.ts'
-import { type Environment, environmentNames, environmentOf, workerName } from './environment.ts'
+import {
+  APP_USER,
+  bindingsOf,
+  DEFAULT_SERVICE,
+  ENTRYPOINT,
+  previewUser,
+  serviceEntry,
+} from '../project/binding.ts'
+import { type Addition, type Config, listAt } from '../project/config.ts'
+import {
+  type Environment,
+  environmentNames,
+  environmentOf,
+  workerName,
+} from '../project/environment.ts'
 
-interface ServiceOptions {
-  readonly service: string | true | undefined
-  readonly appUser: string | undefined
-  readonly clusterName: string | undefined
-  /** Whether `service` names this environment's deployment, and not that of the top level. */
-  readonly isExact: boolean
+export interface ServiceFlags {
+  readonly service?: string | true | undefined
+  readonly appUser?: string | undefined
+  readonly clusterName?: string | undefined
 }
 
 /**
  * Returns the bindings that an environment lacks. They keep the names and props that they have in
- * the first environment that has any, but refer to this environment's own deployment.
+ * the first environment that has any, but refer to this environment's own deployment. If `isExact`,
+ * `service` names that deployment, and not the top level's.
  */
 export function serviceAdditions(
   config: Config,
   { name, data }: Environment,
-  { service, appUser, clusterName, isExact }: ServiceOptions,
+  { service, appUser, clusterName }: ServiceFlags,
+  isExact: boolean,
 ): Addition[] {
   const named = typeof service === 'string' ? service : undefined
   const required = isExact || name === '' ? named : undefined
@@ -42,9 +54,14 @@ export function serviceAdditions(
       const props = { ...fresh.props, ...Object(model.props), ...(models && flags) }
       return [{ path, entry: { ...fresh, binding, props } }]
     }
-    if (existing.entrypoint !== ENTRYPOINT || existing.service !== (required ?? existing.service))
-      throw bindingConflict(config, binding)
+    if (existing.entrypoint !== ENTRYPOINT) throw bindingConflict(config, binding)
     const title = `The binding ${binding}${name && ` of env.${name}`}`
+    if (required !== undefined && existing.service !== required)
+      throw new CommandError(
+        `${title} already exists, and refers to ${existing.service}.`,
+        undefined,
+        `Set its service to "${required}" in ${relative('', config.file)}, also under previews.`,
+      )
     const { user } = Object(existing.props)
     if (appUser !== undefined && user !== appUser)
       throw new CommandError(
@@ -58,6 +75,18 @@ export function serviceAdditions(
       )
     return []
   })
+}
+
+/** Returns a read-only copy of each binding in `data` that `previews` lacks. */
+export function servicePreviews(data: Config['data'], previews: Config['data']): Addition[] {
+  const path = ['services']
+  return bindingsOf(data)
+    .filter(({ binding }) => !listAt(previews, path).some((entry) => entry.binding === binding))
+    .map(({ binding, service, props }) => {
+      const user = previewUser(Object(props).user ?? APP_USER)
+      const entry = { binding: String(binding), service: String(service), entrypoint: ENTRYPOINT }
+      return { path, entry: { ...entry, props: { ...Object(props), user } } }
+    })
 }
 
 export function bindingConflict({ file }: Config, name: string): CommandError {

@@ -1,0 +1,87 @@
+/** Finds out what kind of app a directory holds. */
+import { existsSync, readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { dirname, join, resolve } from 'node:path'
+import { CommandError } from '../errors.ts'
+
+export interface App {
+  readonly dir: string
+  /** The text of package.json. Undefined if there is none. */
+  readonly manifest: string | undefined
+  readonly scripts: Readonly<Record<string, string>>
+  /** The version ranges in package.json, including those for development. */
+  readonly dependencies: Readonly<Record<string, string>>
+  /** The text of tsconfig.json. Undefined in a JavaScript app. */
+  readonly tsconfig: string | undefined
+  /** The package manager's command. */
+  readonly manager: string
+}
+
+const LOCK_FILES = {
+  'package-lock.json': 'npm',
+  'pnpm-lock.yaml': 'pnpm',
+  'yarn.lock': 'yarn',
+  'bun.lock': 'bun',
+  'bun.lockb': 'bun',
+}
+
+export function readApp(dir: string): App {
+  const manifest = readIfExists(join(dir, 'package.json'))
+  const { scripts = {}, dependencies, devDependencies } = parseManifest(manifest)
+  return {
+    dir,
+    manifest,
+    scripts,
+    dependencies: { ...devDependencies, ...dependencies },
+    tsconfig: readIfExists(join(dir, 'tsconfig.json')),
+    manager: managerOf(resolve(dir)),
+  }
+}
+
+function parseManifest(text = '{}') {
+  try {
+    return Object(JSON.parse(text))
+  } catch {
+    throw new CommandError('package.json is not valid JSON')
+  }
+}
+
+/** A workspace has its lock file in a parent directory. */
+function managerOf(dir: string): string {
+  const found = Object.entries(LOCK_FILES).find(([file]) => existsSync(join(dir, file)))
+  return found?.[1] ?? (dirname(dir) === dir ? 'npm' : managerOf(dirname(dir)))
+}
+
+export function readIfExists(file: string): string | undefined {
+  return existsSync(file) ? readFileSync(file, 'utf8') : undefined
+}
+
+/** Returns the major and minor version of a dependency, as installed or else as declared. */
+export function versionOf({ dir, dependencies }: App, name: string): number[] | undefined {
+  // A package that only another package depends on can disappear with the next update.
+  if (dependencies[name] === undefined) return undefined
+  const installed = createRequire(resolve(dir, 'package.json'))
+    .resolve.paths(name)
+    ?.map((folder) => join(folder, name, 'package.json'))
+    .find(existsSync)
+  const version = installed ? parseManifest(readIfExists(installed)).version : dependencies[name]
+  return /(\d+)\.?(\d*)/.exec(version)?.slice(1).map(Number) ?? []
+}
+
+/** Returns the text of a tool's configuration, such as vite.config.ts, if the app has one. */
+export function toolConfig({ dir }: App, tool: string): string | undefined {
+  return ['js', 'mjs', 'ts', 'mts']
+    .map((extension) => readIfExists(join(dir, `${tool}.config.${extension}`)))
+    .find((text) => text !== undefined)
+}
+
+/** Returns the command that runs the app's deploy script. `environment` is empty for the top level. */
+export function deployCommand(app: App, environment: string): string {
+  const run = `${app.manager} run deploy`
+  if (environment === '') return run
+  // Vite selects the environment during the build.
+  if (['vite', 'astro'].some((tool) => toolConfig(app, tool) !== undefined))
+    return `CLOUDFLARE_ENV=${environment} ${run}`
+  // Only npm needs a "--". After the one that pnpm passes on, Wrangler would ignore the flag.
+  return `${run}${app.manager === 'npm' ? ' --' : ''} --env ${environment}`
+}

@@ -1,0 +1,103 @@
+/** The part of the setup that wraps the commands in the scripts of package.json. */
+import { join } from 'node:path'
+import { type Config, configFile, setInJSON } from '../project/config.ts'
+import { type App, toolConfig } from './app.ts'
+import type { Changes } from './edit.ts'
+
+interface Rule {
+  /** The script that every app should have. */
+  readonly name: string
+  /** The scripts that are wrapped. */
+  readonly names: RegExp
+  /** The commands that are wrapped, as a regular expression. */
+  readonly commands: string
+  /** What goes before such a command. */
+  readonly wrapper: string
+  /** What goes after the command's name. */
+  readonly flags?: string
+  /** The script for an app that has none. Undefined if it is not known. */
+  readonly initial: string | undefined
+}
+
+/** A command starts the script or follows an operator, and may have variables before it. */
+const START = String.raw`(?<=^|&&|;)(\s*(?:\w+=\S*\s+)*)`
+const NPX = '(?:npx |bunx )?'
+const QUOTED = /"(?:\\.|[^"\\])*"|'[^']*'/g
+/** The wrapper would not act on the same Worker and environment as a command with these. */
+const BEFORE = /\bcd\s|\bCLOUDFLARE_ENV=|\s--mode\b/
+const AFTER = /^[^&;|]*\s(-c|--config|--cwd|--name)\b/
+
+export function planScripts(app: App, config: Config, isEmbedded: boolean): Changes {
+  const { manifest, dir } = app
+  // The CLI reads only the configuration that Wrangler finds by itself.
+  const canEdit = manifest !== undefined && configFile(dir) === config.file
+  const notes: string[] = []
+  let after = manifest ?? ''
+  for (const rule of [...devRules(app, isEmbedded), deployRule(app)]) {
+    const scripts = Object.entries({ [rule.name]: rule.initial, ...app.scripts })
+    const planned = scripts.flatMap(([name, text]) =>
+      rule.names.test(name) && text !== undefined
+        ? [{ name, text: canEdit ? wrap(text, rule) : text }]
+        : [],
+    )
+    const isWrapped = ({ text }: { readonly text: string }) =>
+      text.includes(rule.wrapper.replace(' --', ''))
+    for (const { name, text } of planned.filter(isWrapped))
+      if (text !== app.scripts[name]) after = setInJSON(after, ['scripts', name], text)
+    const skipped = planned
+      .filter((script) => !isWrapped(script) && script.text.match(rule.commands))
+      .map(({ name }) => name)
+    if (skipped.length === 0 && !planned.some(isWrapped)) skipped.push(rule.name)
+    for (const name of skipped)
+      notes.push(
+        `Edit the script "${name}" yourself. Put "${rule.wrapper}" before the command that ${rule.name === 'dev' ? 'starts' : 'deploys'} the Worker.`,
+      )
+  }
+  const file = join(dir, 'package.json')
+  return { edits: canEdit && after !== manifest ? [{ file, before: manifest, after }] : [], notes }
+}
+
+function devRules(app: App, isEmbedded: boolean): Rule[] {
+  const configs = ['vite', 'astro'].flatMap((tool) => toolConfig(app, tool) ?? [])
+  // The plugin starts a cluster, and `quorate dev` finds an embedded one only behind Wrangler.
+  if (configs.some((text) => isEmbedded || text.includes('quorate/vite'))) return []
+  const rule = {
+    name: 'dev',
+    names: /^(dev|start|preview)(:|$)/,
+    wrapper: 'quorate dev --',
+    initial: 'build' in app.scripts ? undefined : 'wrangler dev',
+  }
+  // The empty URL disables the data center lookup, which does not apply locally.
+  if (isEmbedded) return [{ ...rule, commands: 'wrangler dev', flags: ' --var QUORATE_TRACE_URL:' }]
+  const servers =
+    '(?:wrangler|next|react-router) dev|(?:astro|opennextjs-cloudflare) (?:dev|preview)'
+  return [
+    { ...rule, commands: String.raw`${NPX}(?:${servers}|vite(?= *$| +(?:-|dev\b|preview\b)))` },
+  ]
+}
+
+function deployRule({ scripts }: App): Rule {
+  return {
+    name: 'deploy',
+    names: /^deploy(:|$)/,
+    commands: `${NPX}(?:wrangler|opennextjs-cloudflare) deploy`,
+    wrapper: 'quorate config publish --',
+    initial: 'build' in scripts ? undefined : 'wrangler deploy',
+  }
+}
+
+/** Only inserts words before and after a command's name, so the script keeps its structure. */
+function wrap(script: string, { commands, wrapper, flags = '' }: Rule): string {
+  const masked = script.replace(QUOTED, (quoted) => '_'.repeat(quoted.length))
+  const pattern = new RegExp(`${START}(${commands})(?![\\w-])`, 'g')
+  return [...masked.matchAll(pattern)].reduceRight((text, match) => {
+    const { index, 1: variables = '', 2: command = '' } = match
+    const start = index + variables.length
+    const end = start + command.length
+    if (BEFORE.test(script.slice(0, index)) || AFTER.test(masked.slice(end))) return text
+    // The cluster would take the app's PORT, and a list option would take the next argument.
+    const before = /\bPORT=/.test(variables) ? wrapper.replace('dev', 'dev --port 2379') : wrapper
+    const after = /^\s*($|[-&;|])/.test(masked.slice(end)) ? flags : ''
+    return `${text.slice(0, start)}${before} ${command}${after}${text.slice(end)}`
+  }, script)
+}

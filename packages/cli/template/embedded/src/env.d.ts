@@ -1,5 +1,0 @@
-declare namespace Cloudflare {
-  interface Env {
-    readonly MEMBERS: DurableObjectNamespace<import('quorate').QuorateMember>
-  }
-}
