@@ -246,5 +246,7 @@ describe('config publish with a command', { tags: 'slow' }, () => {
     write('.wrangler/deploy/config.json', { configPath: '../../dist/wrangler.json' })
     write('dist/wrangler.json', { targetEnvironment: 'staging' })
     expect(await release('')).toEqual({ ...failure('was built for staging'), ran: false })
+    write('dist/wrangler.json', {})
+    expect(await release('--env staging')).toEqual({ ...failure('for the top level'), ran: false })
   })
 })

@@ -124,7 +124,10 @@ test('an existing app gets two environments and a colleague', { timeout: 600_000
     const name = command.split(' ').at(-1)
     const { variables } = name === 'staging' ? staging : production
     const isFirst = command.includes('quorate deploy')
-    const output = await run(`${command} <<< $'anns-password\\nanns-password'`, isFirst ? variables : {})
+    const output = await run(
+      `${command} <<< $'anns-password\\nanns-password'`,
+      isFirst ? variables : {},
+    )
     if (command.startsWith('npm')) expect(output).toContain(`Deployed the app to ${name}\n`)
   }
   const values = (banner: string) => JSON.stringify({ banner, checkout: true })

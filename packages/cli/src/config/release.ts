@@ -26,10 +26,13 @@ export function planRelease(command: Command, words: readonly string[]) {
   if (other !== undefined) throw usageError(`--env is both "${flag}" and "${other}". Use one.`)
   const name = selectedEnvironment(flag)
   if (name === LOCAL) throw usageError('with a command, the target must be a deployment')
-  const built = name ? undefined : builtEnvironment()
-  if (built)
+  const built = builtEnvironment()
+  if (built && !name)
     throw usageError(`the app was built for ${built}. Add --env ${built}, or build it again.`)
   const deployment = findDeployment(name)
+  // Wrangler would ignore --env, and deploy the top level's Worker.
+  if (built === '' && deployment.environment !== '')
+    throw usageError(`the app was built for the top level. Build it with CLOUDFLARE_ENV=${name}.`)
   // The command's --env counts as ours, so that it overrides variables.
   if (flag !== undefined) command.parent?.parent?.setOptionValue('env', [flag])
   const env = {

@@ -90,10 +90,13 @@ export function workerAt(url: string): string | undefined {
   return /^([^.]+)\.[^.]+\.workers\.dev$/.exec(new URL(url).hostname)?.[1]
 }
 
-/** Returns the environment of a framework's last build, which `wrangler deploy` would upload. */
+/**
+ * Returns the environment of a framework's last build, which `wrangler deploy` would upload. It is
+ * empty for the top level, and undefined if there is no such build.
+ */
 export function builtEnvironment(): string | undefined {
   const dir = join(projectFolder() ?? '.', '.wrangler/deploy')
   const read = (file: string) => Object(existsSync(file) && parse(readFileSync(file, 'utf8')))
   const { configPath } = read(join(dir, 'config.json'))
-  return configPath && read(resolve(dir, String(configPath))).targetEnvironment
+  return configPath && (read(resolve(dir, String(configPath))).targetEnvironment ?? '')
 }
