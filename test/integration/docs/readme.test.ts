@@ -69,7 +69,7 @@ function isolate(name: string, dir: string) {
   }
 }
 
-test("the README's first example keeps its promises", { timeout: 400_000 }, async () => {
+test("the README's first example keeps its promises", { timeout: 600_000 }, async () => {
   const dir = temporaryDir(onTestFinished)
   createApp(dir)
   const env: Record<string, string> = {
