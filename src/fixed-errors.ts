@@ -214,6 +214,10 @@ export const FIXED = {
     Code.ResourceExhausted,
     'quorate: too many authentication attempts: retry later',
   ],
+  tooManyPasswordChanges: [
+    Code.ResourceExhausted,
+    `quorate: you have changed your password too often: retry in ${limits.OWN_PASSWORD_INTERVAL_MS / 60_000} minutes`,
+  ],
   // A truncated body or message. The text comes from Go's encoding/json.
   unexpectedEOF: [Code.InvalidArgument, 'unexpected EOF'],
   learnerNotSupported: [Code.FailedPrecondition, 'etcdserver: rpc not supported for learner'],

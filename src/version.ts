@@ -26,6 +26,9 @@ export const FIRST_RELEASE_BY_FORMAT: ReadonlyMap<number, string> = new Map([
 /** The first cluster format that has API keys. */
 export const API_KEY_FORMAT = 6
 
+/** The first cluster format in which users can change their own password. */
+export const OWN_PASSWORD_FORMAT = 6
+
 /** The first cluster format that has rollouts. */
 export const ROLLOUT_FORMAT = 6
 

@@ -53,6 +53,8 @@ export const FIELDS: Readonly<Record<string, string>> = {
   'PutRequest.prev_kv': 'Return the previous key-value pair.',
   'PutRequest.ignore_value': 'Keep the current value and update only the lease.',
   'PutRequest.ignore_lease': 'Keep the current lease and update only the value.',
+  quorate_current_password:
+    "The caller's current password. With it, a user needs no role to change their own password.",
   quorate_message:
     'A message to store with the revision, up to 1,024 bytes. In a transaction, set it only at the top level. Not part of etcd’s API.',
   'GetSchemaRequest.prefix': 'The prefix. It is empty or ends with a slash.',

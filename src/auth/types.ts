@@ -104,6 +104,8 @@ export type AuthOp =
       readonly kind: 'userChangePassword'
       readonly name: string
       readonly password: Uint8Array | null
+      /** Set if users change their own: the revision at which the current password was checked. */
+      readonly checked?: AuthRevision
     }
   | { readonly kind: 'userGrantRole'; readonly name: string; readonly role: string }
   | { readonly kind: 'userRevokeRole'; readonly name: string; readonly role: string }

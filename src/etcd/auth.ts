@@ -73,6 +73,11 @@ export function decodeAuthOp(method: Method, body: Uint8Array): AuthOp | null {
       const { name, hashedPassword } = decode('AuthUserChangePasswordRequest', body)
       return { kind: 'userChangePassword', name, password: decodeHash(hashedPassword) }
     }
+    case Method.USER_CHANGE_OWN_PASSWORD: {
+      const { name, hash, revision } = decodeMessage(quorate.member.OwnPassword, body)
+      const checked = authRevision(toNumber(revision))
+      return { kind: 'userChangePassword', name, password: hash.slice(), checked }
+    }
     case Method.USER_GRANT_ROLE: {
       const { user, role } = decode('AuthUserGrantRoleRequest', body)
       return { kind: 'userGrantRole', name: user, role }

@@ -212,6 +212,7 @@ const METHODS = {
   [Method.USER_ADD]: row('auth', 'entry', 'quorum', nameField),
   [Method.USER_DELETE]: row('auth', 'entry', 'quorum', nameField),
   [Method.USER_CHANGE_PASSWORD]: row('auth', 'entry', 'quorum', nameField),
+  [Method.USER_CHANGE_OWN_PASSWORD]: row('auth', 'entry', 'quorum', nameField),
   [Method.USER_GRANT_ROLE]: row('auth', 'entry', 'quorum', userRoleFields),
   [Method.USER_REVOKE_ROLE]: row('auth', 'entry', 'quorum', userRoleFields),
   [Method.ROLE_ADD]: row('auth', 'entry', 'quorum', roleField),

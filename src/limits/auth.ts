@@ -240,3 +240,12 @@ export const AUDIT_REJECTION_BURST = 60
 
 /** The sustained rate of audit lines for rejected calls per network. */
 export const AUDIT_REJECTIONS_PER_SECOND = 1
+
+/**
+ * The burst of changes to a user's own password that each member accepts. If exceeded:
+ * `tooManyPasswordChanges`. Test: `test/worker/identity/own-password.test.ts`
+ */
+export const OWN_PASSWORD_BURST = 3
+
+/** After that burst, the time between two changes to a user's own password. */
+export const OWN_PASSWORD_INTERVAL_MS = 600_000

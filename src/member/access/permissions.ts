@@ -5,7 +5,7 @@
  * The order of the checks does not matter. The error for a missing permission depends only on the
  * user, and not on the key.
  */
-import { AuthResult, type Principal } from '../../auth/index.ts'
+import { type AuthOp, AuthResult, type Principal } from '../../auth/index.ts'
 import { EMPTY } from '../../base/bytes.ts'
 import type { RequestOp, Store, WriteRequest } from '../../mvcc/index.ts'
 import { type LeaseId, NO_LEASE } from '../../types.ts'
@@ -34,8 +34,7 @@ export function permitsRequest(
 ): AuthResult {
   const { auth } = store
   if (!auth.enabled) return AuthResult.Ok
-  if (request.kind === 'auth')
-    return INTERNAL_AUTH_OPS.includes(request.op.kind) ? AuthResult.Ok : auth.checkAdmin(principal)
+  if (request.kind === 'auth') return permitsAuthOp(store, principal, request.op)
   const footprint = footprintOf(request)
   for (const type of ['write', 'read'] as const)
     for (const { key, rangeEnd = EMPTY } of footprint[type]) {
@@ -47,6 +46,15 @@ export function permitsRequest(
     if (result !== AuthResult.Ok) return result
   }
   return AuthResult.Ok
+}
+
+function permitsAuthOp({ auth }: Store, principal: Principal, op: AuthOp): AuthResult {
+  if (INTERNAL_AUTH_OPS.includes(op.kind)) return AuthResult.Ok
+  if (op.kind !== 'userChangePassword' || op.checked === undefined)
+    return auth.checkAdmin(principal)
+  if (op.name !== principal.user) return AuthResult.PermissionDenied
+  // Otherwise, the holder of a leaked password could overwrite an admin's reset of it.
+  return op.checked === auth.revision ? AuthResult.Ok : AuthResult.OldRevision
 }
 
 function footprintOf(request: WriteRequest): Footprint {

@@ -4,12 +4,18 @@ import { ANONYMOUS_PRINCIPAL, AuthResult, ROOT } from '../../auth/index.ts'
 import { isApiKey } from '../../base/api-key.ts'
 import { EMPTY, textOf } from '../../base/bytes.ts'
 import { invariant } from '../../base/invariant.ts'
-import { LoginRateLimiter } from '../../base/rate-limiter.ts'
+import { LoginRateLimiter, RateLimiter } from '../../base/rate-limiter.ts'
 import { isDefaultPrefix } from '../../cluster/names.ts'
 import { Errors } from '../../errors.ts'
 import { decodeAuthOp, fromPermission } from '../../etcd/auth.ts'
 import { decode, encode } from '../../etcd/codec.ts'
-import { MAX_USER_NAME_BYTES, USER_LOGIN_BURST, USER_LOGINS_PER_SECOND } from '../../limits.ts'
+import {
+  MAX_USER_NAME_BYTES,
+  OWN_PASSWORD_BURST,
+  OWN_PASSWORD_INTERVAL_MS,
+  USER_LOGIN_BURST,
+  USER_LOGINS_PER_SECOND,
+} from '../../limits.ts'
 import type { Clock, Random } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { decodeMessage } from '../../proto/wire.ts'
@@ -38,6 +44,11 @@ export class AuthCalls {
     perName: [USER_LOGIN_BURST, USER_LOGINS_PER_SECOND],
     perCaller: null,
   })
+  /** Every auth change invalidates all JWTs, and makes other users' pending writes start over. */
+  readonly #ownPasswordLimiter = new RateLimiter(
+    OWN_PASSWORD_BURST,
+    1000 / OWN_PASSWORD_INTERVAL_MS,
+  )
 
   constructor(engine: Engine, ports: { clock: Clock; random: Random }, context: HandlerContext) {
     this.#engine = engine
@@ -146,10 +157,8 @@ export class AuthCalls {
   #write(method: Method, body: Uint8Array, call: AuthCaller): Uint8Array | null {
     if (method === Method.AUTH_TOKEN_USE || decodeAuthOp(method, body) === null) return null
     if (method !== Method.AUTHENTICATE) {
-      // Every change could give a leaked key's holder access that outlasts its revocation.
-      if (!isApiKey(call.token)) return body
-      this.#engine.access.identify(call)
-      throw Errors.apiKeyForbidden()
+      this.#admitChange(method, call)
+      return body
     }
     const { name, revision } = decodeMessage(quorate.member.AuthenticateRequest, body)
     this.#loginLimiter.recordSuccess(name, call.network || null)
@@ -161,6 +170,19 @@ export class AuthCalls {
       now,
       expires: now + this.#engine.access.tokenTtlMs,
     }).finish()
+  }
+
+  /** Throws an EtcdError if the caller may not make this change now, whatever its roles. */
+  #admitChange(method: Method, call: AuthCaller): void {
+    const { access } = this.#engine
+    // Every change could give a leaked key's holder access that outlasts its revocation.
+    if (isApiKey(call.token)) {
+      access.identify(call)
+      throw Errors.apiKeyForbidden()
+    }
+    if (method !== Method.USER_CHANGE_OWN_PASSWORD) return
+    if (!this.#ownPasswordLimiter.take(access.userName(call) ?? '', this.#ports.clock.now()))
+      throw Errors.tooManyPasswordChanges()
   }
 
   #generateSecret(): string {

@@ -9,7 +9,7 @@ import type { Clock } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { logIndex, type RequestId } from '../../types.ts'
-import { API_KEY_FORMAT, ROLLOUT_FORMAT } from '../../version.ts'
+import { API_KEY_FORMAT, OWN_PASSWORD_FORMAT, ROLLOUT_FORMAT } from '../../version.ts'
 import { permitsRequest } from '../access/permissions.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
@@ -33,6 +33,7 @@ type Call = IncomingCall
 const FIRST_FORMATS: Readonly<Partial<Record<quorate.member.Method, number>>> = {
   [Method.API_KEY_CREATE]: API_KEY_FORMAT,
   [Method.API_KEY_REVOKE]: API_KEY_FORMAT,
+  [Method.USER_CHANGE_OWN_PASSWORD]: OWN_PASSWORD_FORMAT,
   [Method.START_ROLLOUT]: ROLLOUT_FORMAT,
   [Method.STEP_ROLLOUT]: ROLLOUT_FORMAT,
 }

@@ -487,6 +487,7 @@ export interface Messages {
     readonly name: string
     readonly password: string
     readonly hashedPassword: string
+    readonly quorateCurrentPassword: string
   }
   AuthUserGrantRoleRequest: {
     readonly user: string
@@ -1194,6 +1195,7 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'name', number: 1, type: 'string' },
     { name: 'password', number: 2, type: 'string' },
     { name: 'hashedPassword', number: 3, type: 'string' },
+    { name: 'quorate_current_password', number: 110, type: 'string' },
   ],
   AuthUserGrantRoleRequest: [
     { name: 'user', number: 1, type: 'string' },

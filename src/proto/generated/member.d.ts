@@ -233,6 +233,9 @@ export namespace quorate {
             /** API_KEY_REVOKE value */
             API_KEY_REVOKE = 262,
 
+            /** USER_CHANGE_OWN_PASSWORD value */
+            USER_CHANGE_OWN_PASSWORD = 263,
+
             /** HISTORY value */
             HISTORY = 270,
 
@@ -2630,6 +2633,75 @@ export namespace quorate {
 
             /** Shape of a NewApiKey. */
             type $Shape = quorate.member.NewApiKey.$Properties;
+        }
+
+        /**
+         * Properties of an OwnPassword.
+         * @deprecated Use quorate.member.OwnPassword.$Properties instead.
+         */
+        interface IOwnPassword extends quorate.member.OwnPassword.$Properties {
+        }
+
+        /** Represents an OwnPassword. */
+        class OwnPassword {
+
+            /**
+             * Constructs a new OwnPassword.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: quorate.member.OwnPassword.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** OwnPassword name. */
+            name: string;
+
+            /** OwnPassword hash. */
+            hash: Uint8Array;
+
+            /** OwnPassword revision. */
+            revision: (number|Long);
+
+            /**
+             * Encodes the specified OwnPassword message. Does not implicitly {@link quorate.member.OwnPassword.verify|verify} messages.
+             * @param message OwnPassword message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: quorate.member.OwnPassword.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an OwnPassword message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {quorate.member.OwnPassword & quorate.member.OwnPassword.$Shape} OwnPassword
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.OwnPassword & quorate.member.OwnPassword.$Shape;
+        }
+
+        namespace OwnPassword {
+
+            /** Properties of an OwnPassword. */
+            interface $Properties {
+
+                /** OwnPassword name */
+                name?: (string|null);
+
+                /** OwnPassword hash */
+                hash?: (Uint8Array|null);
+
+                /** OwnPassword revision */
+                revision?: (number|Long|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an OwnPassword. */
+            type $Shape = quorate.member.OwnPassword.$Properties;
         }
 
         /**

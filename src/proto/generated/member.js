@@ -105,6 +105,7 @@ export const quorate = $root.quorate = (() => {
          * @property {number} API_KEY_CREATE=260 API_KEY_CREATE value
          * @property {number} API_KEY_LIST=261 API_KEY_LIST value
          * @property {number} API_KEY_REVOKE=262 API_KEY_REVOKE value
+         * @property {number} USER_CHANGE_OWN_PASSWORD=263 USER_CHANGE_OWN_PASSWORD value
          * @property {number} HISTORY=270 HISTORY value
          * @property {number} ROLLBACK=271 ROLLBACK value
          * @property {number} GET_SCHEMA=280 GET_SCHEMA value
@@ -190,6 +191,7 @@ export const quorate = $root.quorate = (() => {
             values[valuesById[260] = "API_KEY_CREATE"] = 260;
             values[valuesById[261] = "API_KEY_LIST"] = 261;
             values[valuesById[262] = "API_KEY_REVOKE"] = 262;
+            values[valuesById[263] = "USER_CHANGE_OWN_PASSWORD"] = 263;
             values[valuesById[270] = "HISTORY"] = 270;
             values[valuesById[271] = "ROLLBACK"] = 271;
             values[valuesById[280] = "GET_SCHEMA"] = 280;
@@ -6592,6 +6594,182 @@ export const quorate = $root.quorate = (() => {
             };
 
             return NewApiKey;
+        })();
+
+        member.OwnPassword = (function() {
+
+            /**
+             * Properties of an OwnPassword.
+             * @typedef {Object} quorate.member.OwnPassword.$Properties
+             * @property {string|null} [name] OwnPassword name
+             * @property {Uint8Array|null} [hash] OwnPassword hash
+             * @property {number|Long|null} [revision] OwnPassword revision
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an OwnPassword.
+             * @memberof quorate.member
+             * @interface IOwnPassword
+             * @augments quorate.member.OwnPassword.$Properties
+             * @deprecated Use quorate.member.OwnPassword.$Properties instead.
+             */
+
+            /**
+             * Shape of an OwnPassword.
+             * @typedef {quorate.member.OwnPassword.$Properties} quorate.member.OwnPassword.$Shape
+             */
+
+            /**
+             * Constructs a new OwnPassword.
+             * @memberof quorate.member
+             * @classdesc Represents an OwnPassword.
+             * @constructor
+             * @param {quorate.member.OwnPassword.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const OwnPassword = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * OwnPassword name.
+             * @member {string} name
+             * @memberof quorate.member.OwnPassword
+             * @instance
+             */
+            OwnPassword.prototype.name = "";
+
+            /**
+             * OwnPassword hash.
+             * @member {Uint8Array} hash
+             * @memberof quorate.member.OwnPassword
+             * @instance
+             */
+            OwnPassword.prototype.hash = $util.newBuffer([]);
+
+            /**
+             * OwnPassword revision.
+             * @member {number|Long} revision
+             * @memberof quorate.member.OwnPassword
+             * @instance
+             */
+            OwnPassword.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified OwnPassword message. Does not implicitly {@link quorate.member.OwnPassword.verify|verify} messages.
+             * @function encode
+             * @memberof quorate.member.OwnPassword
+             * @static
+             * @param {quorate.member.OwnPassword.$Properties} message OwnPassword message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            OwnPassword.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.hash != null && $Object.hasOwnProperty.call(message, "hash") && message.hash.length)
+                    writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.hash);
+                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.revision);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an OwnPassword message from the specified reader or buffer.
+             * @function decode
+             * @memberof quorate.member.OwnPassword
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {quorate.member.OwnPassword & quorate.member.OwnPassword.$Shape} OwnPassword
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            OwnPassword.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.quorate.member.OwnPassword();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.hash = value;
+                            else
+                                delete message.hash;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.revision = value;
+                            else
+                                delete message.revision;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return OwnPassword;
         })();
 
         member.AuthTokenUse = (function() {

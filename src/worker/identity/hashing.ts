@@ -24,10 +24,6 @@ import {
 /** The rate limit on hashing, per network and isolate. */
 const hashLimiter = new NetworkRateLimiter(NETWORK_HASH_BURST, NETWORK_HASHES_PER_SECOND)
 
-function checkHashRate(network: string | null): void {
-  if (network !== null && !hashLimiter.take(network, Date.now())) throw Errors.tooManyAttempts()
-}
-
 /** Throws an EtcdError if the new user could never log in, or the password cannot be hashed. */
 export function checkUserAdd(message: Uint8Array): void {
   checkProposalSize(message)
@@ -46,6 +42,9 @@ export function checkChangePassword(message: Uint8Array): void {
   checkProposalSize(message)
   const { password, hashedPassword: hashed } = decode('AuthUserChangePasswordRequest', message)
   checkPasswordLength(password)
+  // Only root may supply a hash, which decides what each login costs.
+  if (password === '' && hasCurrentPassword(message))
+    throw new EtcdError(Code.InvalidArgument, 'quorate: the new password must not be empty')
   if (password === '' && hashed.length > MAX_HASH_CHARS) {
     const detail = `the password hash exceeds ${MAX_HASH_CHARS} characters`
     throw new EtcdError(Code.InvalidArgument, `quorate: ${detail}`)
@@ -54,6 +53,11 @@ export function checkChangePassword(message: Uint8Array): void {
   if (cost === null || cost <= MAX_BCRYPT_COST) return
   const detail = `bcrypt cost ${cost} is too slow to verify. The maximum is ${MAX_BCRYPT_COST}`
   throw new EtcdError(Code.InvalidArgument, `quorate: ${detail}`)
+}
+
+/** Reports whether a UserChangePassword request is for the caller's own password. */
+export function hasCurrentPassword(message: Uint8Array): boolean {
+  return decode('AuthUserChangePasswordRequest', message).quorateCurrentPassword !== ''
 }
 
 /** Returns the cost of a base64-encoded bcrypt hash, or null if it is not a bcrypt hash. */
@@ -79,6 +83,17 @@ async function deriveSalt(
   return new Uint8Array(await crypto.subtle.digest('SHA-256', input)).slice(0, SALT_BYTES)
 }
 
+/** Returns the hash to store. Throws an EtcdError if the network has had too many. */
+export async function hashNewPassword(
+  { name, password }: { readonly name: string; readonly password: string },
+  network: string | null,
+  env: PasswordEnv,
+  requestId: Uint8Array | null,
+): Promise<Uint8Array> {
+  if (network !== null && !hashLimiter.take(network, Date.now())) throw Errors.tooManyAttempts()
+  return hashPassword(password, env, await deriveSalt(requestId, name))
+}
+
 /** Returns the UserAdd request with its password replaced by a hash. */
 export async function hashUserAdd(
   message: Uint8Array,
@@ -88,8 +103,7 @@ export async function hashUserAdd(
 ): Promise<Uint8Array> {
   const { name, password, options } = decode('AuthUserAddRequest', message)
   if (options?.noPassword) return encode('AuthUserAddRequest', { name, options })
-  checkHashRate(network)
-  const hash = await hashPassword(password, env, await deriveSalt(requestId, name))
+  const hash = await hashNewPassword({ name, password }, network, env, requestId)
   return encode('AuthUserAddRequest', { name, hashedPassword: base64(hash) })
 }
 
@@ -105,7 +119,6 @@ export async function hashChangePassword(
 ): Promise<Uint8Array> {
   const { name, password, hashedPassword } = decode('AuthUserChangePasswordRequest', message)
   if (password === '') return encode('AuthUserChangePasswordRequest', { name, hashedPassword })
-  checkHashRate(network)
-  const hash = await hashPassword(password, env, await deriveSalt(requestId, name))
+  const hash = await hashNewPassword({ name, password }, network, env, requestId)
   return encode('AuthUserChangePasswordRequest', { name, hashedPassword: base64(hash) })
 }

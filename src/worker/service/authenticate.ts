@@ -22,7 +22,7 @@ import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { writeJSON } from '../../proto/json/protojson.ts'
 import { authRevision } from '../../types.ts'
-import type { CallOptions, RequestScope } from '../context/context.ts'
+import type { CallContext, CallOptions, RequestScope } from '../context/context.ts'
 import { AS_ADMIN } from '../context/context.ts'
 import { type CallResponse, type MemberClient, Method } from '../context/contract.ts'
 import { generateRequestId } from '../context/ids.ts'
@@ -30,11 +30,12 @@ import { rememberUser } from '../context/memory-owner.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
 import { hasRootPassword } from '../identity/access-mode.ts'
 import { whenNotBusy } from '../identity/auth-queue.ts'
+import { hashNewPassword } from '../identity/hashing.ts'
 import { type JwtEnv, signJwt, usesJwt } from '../identity/jwt.ts'
 import { checkPassword, type PasswordEnv, timingSafeEqual } from '../identity/password.ts'
 import { attemptDigest, rememberWrong, wasWrong } from '../identity/wrong-passwords.ts'
-import { audit, describeChange } from '../logging/audit.ts'
-import { bodyOrThrow, buildCall, callMember, responseError } from './members.ts'
+import { type AuditCallFields, audit, describeChange } from '../logging/audit.ts'
+import { bodyOrThrow, buildCall, callMember, requestAdmission, responseError } from './members.ts'
 import type { UnaryResponse } from './responses.ts'
 import type { RunningCall } from './running-call.ts'
 
@@ -72,16 +73,24 @@ function limiterKeyFor(
   return hasRootPassword(env) && name === ROOT ? ROOT : `${target.cluster}/${name}`
 }
 
-interface LoginAttempt {
+interface RecordRequest {
   readonly name: string
-  /** The user's key in this isolate's rate limiter. */
-  readonly limiterKey: string
-  readonly password: string
   readonly client: MemberClient
   readonly options: CallOptions
   readonly network: string | null
   /** The deadline for waiting on the results of other logins, in milliseconds since the epoch. */
   readonly waitUntil: number
+}
+
+interface LoginAttempt extends RecordRequest {
+  /** The user's key in this isolate's rate limiter. */
+  readonly limiterKey: string
+  readonly password: string
+  /** Runs if the password is correct. A response with the code Aborted repeats the check. */
+  readonly onCorrect: (
+    record: quorate.member.AuthRecord,
+    login: RecordRequest,
+  ) => Promise<CallResponse>
 }
 
 /** Fetches the record to check a password against. Throws if the member returns an error. */
@@ -91,7 +100,7 @@ async function fetchAuthRecord({
   options,
   network,
   waitUntil,
-}: Omit<LoginAttempt, 'limiterKey' | 'password'>): Promise<quorate.member.AuthRecord> {
+}: RecordRequest): Promise<quorate.member.AuthRecord> {
   const body = new TextEncoder().encode(name)
   const call = buildCall(Method.AUTH_RECORD, body, false, options)
   const response = await whenNotBusy(async () => {
@@ -126,7 +135,7 @@ async function runAndSettle(
 }
 
 /**
- * Checks the password and issues a token. As in etcd, it starts over if auth changed in between.
+ * Checks the password and calls `onCorrect`. As in etcd, it starts over if auth changed in between.
  *
  * Every rejection computes a hash, so that timing does not reveal which users exist. If the
  * deployment requires authentication, the error does not reveal that either. The attempt counts as
@@ -149,7 +158,7 @@ async function attemptLogin(
     // A request outlives a rotation of the root password, and `env` then has the old one.
     if (login.limiterKey === ROOT && Date.now() - startedAt > ROOT_LOGIN_AGE_MS)
       throw new EtcdError(Code.DeadlineExceeded, 'quorate: root must log in with a new request')
-    const { revision, password, decoy, noPassword, response, cluster } = record
+    const { password, decoy, noPassword } = record
     if (noPassword && !login.options.authRequired) {
       await report(Method.AUTH_WRONG, login)
       throw Errors.noPasswordUser()
@@ -173,23 +182,34 @@ async function attemptLogin(
     }
     // The password was correct, even if no member can issue the token.
     charge('recordSuccess')
-    if (usesJwt(env)) {
-      const token = await signJwt(
-        { user: login.name, revision: authRevision(toNumber(revision)), cluster },
-        env,
-      )
-      const { header } = decode('AuthenticateResponse', response)
-      return { body: encode('AuthenticateResponse', { header, token }) }
-    }
-    const body = quorate.member.AuthenticateRequest.encode({ name: login.name, revision }).finish()
-    const call = {
-      ...buildCall(Method.AUTHENTICATE, body, true, login.options),
-      ...(login.network === null ? {} : { network: login.network }),
-    }
-    const issued = await callMember(login.client, call, login.options.ownTimeout)
-    if (issued.code !== Code.Aborted) return issued
+    const response = await login.onCorrect(record, login)
+    if (response.code !== Code.Aborted) return response
   }
   throw Errors.tooManyRequests()
+}
+
+async function issueToken(
+  { revision, response, cluster }: quorate.member.AuthRecord,
+  login: RecordRequest,
+  scope: RequestScope<AuthEnv>,
+): Promise<CallResponse> {
+  const { env } = scope
+  if (usesJwt(env)) {
+    const token = await signJwt(
+      { user: login.name, revision: authRevision(toNumber(revision)), cluster },
+      env,
+    )
+    // A member learns that a login succeeded by issuing its token, but the edge issues JWTs.
+    scope.waitUntil(report(Method.AUTH_RIGHT, login))
+    const { header } = decode('AuthenticateResponse', response)
+    return { body: encode('AuthenticateResponse', { header, token }) }
+  }
+  const body = quorate.member.AuthenticateRequest.encode({ name: login.name, revision }).finish()
+  const call = {
+    ...buildCall(Method.AUTHENTICATE, body, true, login.options),
+    ...(login.network === null ? {} : { network: login.network }),
+  }
+  return callMember(login.client, call, login.options.ownTimeout)
 }
 
 /** Reports whether this is a root login with the deployment's root password. */
@@ -212,7 +232,7 @@ async function isSameSecret(login: string, b: string): Promise<boolean> {
  */
 async function report(
   method: typeof Method.AUTH_RIGHT | typeof Method.AUTH_WRONG,
-  { name, client, options, network }: Omit<LoginAttempt, 'limiterKey' | 'password'>,
+  { name, client, options, network }: RecordRequest,
   isRepeat = false,
 ): Promise<void> {
   const call = { ...buildCall(method, new TextEncoder().encode(name), false, options), isRepeat }
@@ -226,37 +246,71 @@ function takeAttempt(name: string | null, network: string | null): 'taken' | 'bu
   return 'taken'
 }
 
+/**
+ * Waits until the rate limiter allows a password check, and returns the function that makes it. The
+ * caller must call that exactly once. `requestBytes` is the size of the request that has to wait.
+ */
+async function admitLogin(
+  context: CallContext<AuthEnv>,
+  attempt: Pick<LoginAttempt, 'name' | 'password' | 'onCorrect'>,
+  requestBytes: number,
+): Promise<() => Promise<CallResponse>> {
+  const { options, network } = context
+  const limiterKey = limiterKeyFor(context, attempt.name)
+  // Ignore the caller's identity, minimum revision and idempotency key. Every login issues a new
+  // token.
+  const anonymous = { ...options, token: null, verified: null, requestId: null, minRevision: 0 }
+  const client = context.ports.client(context.target, context)
+  // A queued login keeps its message in memory, so oversized logins are not queued.
+  const timeoutMs = options.ownTimeout ? options.timeoutMs : AUTH_WAIT_MS
+  const waitMs = requestBytes > MAX_WAITING_LOGIN_BYTES ? 0 : timeoutMs
+  const login = { ...attempt, client, options: anonymous, network, waitUntil: Date.now() + waitMs }
+  await whenNotBusy(() => takeAttempt(limiterKey, network), waitMs)
+  return async () => {
+    if (limiterKey !== null) return runAndSettle({ ...login, limiterKey }, context)
+    loginLimiter.recordFailure(null, network)
+    await checkPassword(attempt.password, EMPTY, context.env)
+    throw Errors.authFailed()
+  }
+}
+
+/**
+ * Changes the caller's own password. A token, an API key or a binding does not suffice, so it also
+ * checks the current password, under the same rate limits as a login.
+ */
+export async function changeOwnPassword(
+  message: Uint8Array,
+  context: CallContext<AuthEnv>,
+  auditFields: AuditCallFields,
+): Promise<CallResponse> {
+  const { options, network, env } = context
+  const request = decode('AuthUserChangePasswordRequest', message)
+  const { name } = request
+  const client = context.ports.client(context.target, context)
+  const admitted = await requestAdmission('anyone', client, options)
+  if (responseError(admitted) !== null) return admitted
+  if (admitted.user !== name) return { ...admitted, ...Errors.permissionDenied().fields }
+  const onCorrect: LoginAttempt['onCorrect'] = async ({ revision }, login) => {
+    await report(Method.AUTH_RIGHT, login)
+    const hash = await hashNewPassword(request, network, env, options.requestId)
+    const body = quorate.member.OwnPassword.encode({ name, hash, revision }).finish()
+    const call = buildCall(Method.USER_CHANGE_OWN_PASSWORD, body, true, options)
+    return callMember(client, { ...call, ...auditFields }, options.ownTimeout)
+  }
+  const password = request.quorateCurrentPassword
+  return (await admitLogin(context, { name, password, onCorrect }, message.length))()
+}
+
 /** The Authenticate RPC: checks a password and returns a token. */
 export async function authenticate(
   message: Uint8Array,
   { context }: RunningCall<AuthEnv>,
 ): Promise<UnaryResponse> {
-  const { options, network } = context
   const { name, password } = decode('AuthenticateRequest', message)
-  const user = limiterKeyFor(context, name)
-  // Ignore the unauthenticated caller's identity, minimum revision and idempotency key. Every login
-  // issues a new token.
-  const anonymous = { ...options, token: null, verified: null, requestId: null, minRevision: 0 }
-  const client = context.ports.client(context.target, context)
+  const onCorrect: LoginAttempt['onCorrect'] = (record, login) => issueToken(record, login, context)
   const change = describeChange(Method.AUTHENTICATE, message) ?? {}
-  // A queued login keeps its message in memory, so oversized logins are not queued.
-  const timeoutMs = options.ownTimeout ? options.timeoutMs : AUTH_WAIT_MS
-  const waitMs = message.length > MAX_WAITING_LOGIN_BYTES ? 0 : timeoutMs
-  const waitUntil = Date.now() + waitMs
-  const login: LoginAttempt | null =
-    user === null
-      ? null
-      : { name, limiterKey: user, password, client, options: anonymous, network, waitUntil }
-  await whenNotBusy(() => takeAttempt(user, network), waitMs)
-  const response = await audit(context, change, 'password', async () => {
-    if (login !== null) return runAndSettle(login, context)
-    loginLimiter.recordFailure(null, network)
-    await checkPassword(password, EMPTY, context.env)
-    throw Errors.authFailed()
-  })
-  // JWTs are issued by the edge, so the member must be told that the login succeeded. Simple tokens
-  // need no report, because the member issues them.
-  if (login !== null && usesJwt(context.env)) context.waitUntil(report(Method.AUTH_RIGHT, login))
+  const logIn = await admitLogin(context, { name, password, onCorrect }, message.length)
+  const response = await audit(context, change, 'password', logIn)
   const body = bodyOrThrow(response)
   if (!usesJwt(context.env))
     rememberUser(

@@ -15,13 +15,14 @@ import type { CallResponse, MemberClient, Method } from '../context/contract.ts'
 import {
   checkChangePassword,
   checkUserAdd,
+  hasCurrentPassword,
   hashChangePassword,
   hashUserAdd,
 } from '../identity/hashing.ts'
-import type { PasswordEnv } from '../identity/password.ts'
 import { audit, authMethodOf, describeChange } from '../logging/audit.ts'
 import { onUserDeleted } from './accounts.ts'
 import { checkApiKeyRevoke } from './api-keys.ts'
+import { type AuthEnv, changeOwnPassword } from './authenticate.ts'
 import { buildCall, callMember, requestAdmission, responseError } from './members.ts'
 import type { ResponseEncoding } from './paging.ts'
 import { respond } from './paging.ts'
@@ -58,7 +59,7 @@ export async function forward(
   rpc: Rpc,
   method: Method,
   request: Uint8Array,
-  context: CallContext<PasswordEnv>,
+  context: CallContext<AuthEnv>,
   encoding: ResponseEncoding,
 ): Promise<EncodedResponse> {
   validate(rpc, request)
@@ -76,13 +77,15 @@ export function auditAndCall(
   method: Method,
   request: Uint8Array,
   client: MemberClient,
-  context: CallContext<PasswordEnv>,
+  context: CallContext<AuthEnv>,
 ): Promise<CallResponse> {
   const { options } = context
   const call = buildCall(method, request, rpc.write, options)
   const change = describeChange(method, request)
   if (change === null) return callMember(client, call, options.ownTimeout)
   return audit(context, change, authMethodOf(options), async (auditFields) => {
+    if (rpc.name === 'UserChangePassword' && hasCurrentPassword(request))
+      return changeOwnPassword(request, context, auditFields)
     const hash = HASHERS[rpc.name]
     if (hash === undefined)
       return callMember(client, { ...call, ...auditFields }, options.ownTimeout)

@@ -482,6 +482,25 @@ describe("a member's internal request", () => {
   })
 })
 
+describe("a change of a user's own password", () => {
+  it('is rejected for another user, and if an admin has reset the password since its check', () => {
+    const store = openStore(new NodeSql())
+    const password = bytes('hash')
+    store.auth.apply({ kind: 'bootstrap', password }, logIndex(1))
+    store.auth.apply({ kind: 'userAdd', name: 'ann', password, noPassword: false }, logIndex(2))
+    const checked = store.auth.revision
+    const permits = (name: string) =>
+      permitsRequest(
+        store,
+        { user: 'ann', revision: store.auth.revision },
+        { kind: 'auth', op: { kind: 'userChangePassword', name, password, checked } },
+      )
+    expect([permits('ann'), permits('root')]).toEqual([AuthResult.Ok, AuthResult.PermissionDenied])
+    store.auth.apply({ kind: 'userChangePassword', name: 'ann', password }, logIndex(3))
+    expect(permits('ann')).toBe(AuthResult.OldRevision)
+  })
+})
+
 describe('a log entry', () => {
   it('carries no identity if auth is disabled', () => {
     const put = { id: requestIdOf('0'.repeat(32)), method: Method.PUT, body: bytes('') }

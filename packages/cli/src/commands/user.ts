@@ -1,4 +1,5 @@
 import {
+  AuthStatus,
   AuthUserGetResponse,
   RoleAdd,
   RoleGet,
@@ -14,9 +15,10 @@ import {
 import type { Command } from 'commander'
 import { emailUser } from '../../../../src/base/users.ts'
 import { checkPrefix } from '../config/stored.ts'
-import { connect } from '../connect.ts'
+import { connect, resolveCredentials } from '../connect.ts'
 import { isCreated } from '../deploy/app-user.ts'
 import { CommandError } from '../errors.ts'
+import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { readAll } from '../input.ts'
 import { callAndReply, reply } from '../output/message.ts'
@@ -193,15 +195,26 @@ function list(user: Command): void {
   example(command, 'quorate user list')
 }
 
+/** Returns the current password, if a user without the root role is changing their own. */
+async function proofOfOwnership(command: Command, name: string) {
+  const { username, password } = await resolveCredentials(globalsOf(command))
+  if (username !== name) return {}
+  const client = await connect(command)
+  if (!(await client.call(AuthStatus, {})).enabled) return {}
+  const { roles } = await client.call(UserGet, { name })
+  return roles.includes('root') ? {} : { quorate_current_password: password ?? '' }
+}
+
 function passwd(user: Command): void {
   const command = user
     .command('passwd')
-    .description('Change the password of a user.')
+    .description('Change the password of a user. Any user can change their own.')
     .argument('<user>')
     .option('--no-interactive', 'read the password from stdin instead of prompting')
     .action(async (name: string, { interactive }: { readonly interactive: boolean }) => {
       const password = await newPassword(name, interactive)
-      await callAndReply(command, UserChangePassword, { name, password }, 'Password updated\n')
+      const request = { name, password, ...(await proofOfOwnership(command, name)) }
+      await callAndReply(command, UserChangePassword, request, 'Password updated\n')
     })
   example(command, 'quorate user passwd ann')
 }

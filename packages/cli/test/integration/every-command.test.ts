@@ -358,7 +358,8 @@ const ROWS: Readonly<Record<string, () => Promise<void>>> = {
     await run('user add bob:first')
     expect(await run('user list')).toContain('bob\n')
     await pipe('user passwd bob --no-interactive', 'second')
-    expect(await run('user get bob --user bob:second')).toBe('User: bob\nRoles:\n')
+    await pipe('user passwd bob --no-interactive --user bob:second', 'third')
+    expect(await run('user get bob --user bob:third')).toBe('User: bob\nRoles:\n')
     await run('user delete bob')
     expect(await run('user list')).not.toContain('bob')
   },

@@ -1083,11 +1083,13 @@ export interface AuthUserChangePasswordRequest {
   readonly name: string
   readonly password: string
   readonly hashedPassword: string
+  readonly quorate_current_password: string
 }
 export const AuthUserChangePasswordRequest: Message<AuthUserChangePasswordRequest> = {
   name: [1, 'string'],
   password: [2, 'string'],
   hashedPassword: [3, 'string'],
+  quorate_current_password: [110, 'string'],
 }
 
 export interface AuthUserGrantRoleRequest {

@@ -133,7 +133,26 @@ export const RPC_ROWS: Readonly<Record<RpcName, readonly [Row, ...Row[]]>> = {
   UserAdd: [row(GRANTORS, { name: 'new', password: 'password' })],
   UserGet: [row([...ROOTS, 'reader'], { name: 'reader' })],
   UserList: [row(ROOTS)],
-  UserChangePassword: [row(GRANTORS, { name: 'reader', password: 'other' })],
+  UserChangePassword: [
+    row(GRANTORS, { name: 'reader', password: 'other' }),
+    // Being the user is not enough.
+    row(GRANTORS, { name: 'editor', password: 'other' }),
+    // Neither is knowing the password. An API key is denied even with both.
+    row(
+      ['reader'],
+      { name: 'reader', password: 'other', quorate_current_password: 'password' },
+      { isFinal: true },
+    ),
+    row(
+      ['editor', 'editorBinding'],
+      {
+        name: 'editor',
+        password: 'other',
+        quorate_current_password: 'password',
+      },
+      { isFinal: true },
+    ),
+  ],
   UserGrantRole: [row(GRANTORS, { user: 'noRole', role: 'root' })],
   UserRevokeRole: [row(GRANTORS, { name: 'reader', role: 'reader' })],
   UserDelete: [row(GRANTORS, { name: 'reader' })],
