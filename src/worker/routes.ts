@@ -49,7 +49,15 @@ import type { SessionEnv } from './session/session.ts'
 import { sessionSocket } from './session/upgrade.ts'
 
 /** The configuration of the edge. */
-export type EdgeEnv = SessionEnv & MemoryEnv & BackupsEnv & ClustersEnv
+export type EdgeEnv = SessionEnv & MemoryEnv & BackupsEnv & ClustersEnv & EnvironmentEnv
+
+interface EnvironmentEnv {
+  /** The name that the dashboard shows, such as `production`. Anyone can read it. */
+  readonly QUORATE_ENVIRONMENT?: string
+}
+
+/** A longer environment name is truncated. */
+const ENVIRONMENT_CHARS = 64
 
 type Context = RequestContext<EdgeEnv>
 type Handler = (context: Context) => Response | Promise<Response>
@@ -160,11 +168,17 @@ async function version(context: Context): Promise<Response> {
     storage: ETCD_STORAGE_VERSION,
   }
   const user = await signedInUser(context)
-  const { QUORATE_ROTATION: marker } = context.env
+  const { QUORATE_ROTATION: marker, QUORATE_ENVIRONMENT } = context.env
+  // A Wrangler variable can be any JSON value, and a header can hold only ASCII.
+  const name = String(QUORATE_ENVIRONMENT ?? '')
+    .trim()
+    .slice(0, ENVIRONMENT_CHARS)
+    .toWellFormed()
   return jsonResponse(versions, {
     'quorate-version': QUORATE_VERSION,
     ...(context.authRequired && { 'quorate-auth-required': 'true' }),
     ...(marker && { 'quorate-rotation': marker }),
+    ...(name && { 'quorate-environment': encodeURIComponent(name) }),
     // The dashboard reads its user from this header.
     ...(user !== null && { 'quorate-access-user': user }),
   })

@@ -116,8 +116,8 @@ async function checkName(program: Command, env: string): Promise<void> {
   const signal = AbortSignal.timeout(globals.commandTimeout)
   const response = await fetchFor(globals)(`${baseUrl(url)}/version`, { signal }).catch(() => null)
   await response?.text()
-  const name = response?.headers.get('quorate-environment') ?? env
-  if (name !== env) throw conflict(program, url, `${env}, but ${name}`)
+  const name = response?.headers.get('quorate-environment')
+  if (name && name !== encodeURIComponent(env)) throw conflict(program, url, `${env}, but ${name}`)
 }
 
 /** Flags take precedence over the login, and the login takes precedence over variables. */

@@ -1,18 +1,23 @@
 /**
- * Starts a cluster with sample data and writes the screenshots in docs/. Given a directory, it also
+ * Starts clusters with sample data and writes the screenshots in docs/. Given a directory, it also
  * writes every page there in the light and dark themes and at a phone's width.
  */
 import { join, resolve } from 'node:path'
-import { type Client, connect } from '@quorate/client'
+import { type Client, connect, op } from '@quorate/client'
 import * as rpc from '@quorate/client/rpc'
 import type { Page } from 'playwright-core'
 import * as z from 'zod'
 import { SCHEMA_KEY_PREFIX } from '../../../src/schema/index.ts'
 import { launchBrowser } from '../../../test/harness/browser.ts'
-import { launch, root, temporaryDir, waitForUrl } from '../../../test/harness/processes.ts'
+import { root, start, temporaryDir, waitForUrl } from '../../../test/harness/processes.ts'
+import { exportSchema } from '../../cli/src/config/export.ts'
+import { shop } from '../../cli/template/common/quorate.config.ts'
+import values from '../../cli/template/common/shop.json' with { type: 'json' }
+import { createApp } from '../../cli/template/common/src/app.ts'
+import { killMember } from '../test/integration/faults.ts'
 import { reachStage, report } from '../test/integration/traffic.ts'
 
-const PASSWORD = 'screenshots'
+const PASSWORD = 'the password of all users'
 const CLUSTER = ['--regions', 'weur,enam,apac', '--replicas', 'oc', '--rtt', 'world:weur']
 const DESKTOP = { width: 1280, height: 800 }
 const VARIANTS = [
@@ -22,19 +27,30 @@ const VARIANTS = [
 ] as const
 
 /** Each page's name, its path, and a text that appears once it has loaded. */
-const PAGES = [
+const COLLEAGUE_PAGES = [
   ['config', '/ui#/config/shop/', 'Free shipping from'],
   ['records', '/ui#/config/tenants/', 'globex'],
-  ['overview', '/ui#/overview', 'Raise the limit'],
   ['keys', '/ui#/keys/', 'new-checkout'],
   ['changes', '/ui#/changes/', 'Raise the limit'],
   ['key', '/ui#/key/config/rate-limits', 'burst'],
+] as const
+const ROOT_PAGES = [
+  ['overview', '/ui#/overview', 'Raise the limit'],
   ['leases', '/ui#/leases', 'Granted TTL'],
   ['cluster', '/ui#/cluster', 'Leader changes'],
   ['access', '/ui#/access', 'deploy-bot'],
-  ['operations', '/ui#/operations', 'auth enable'],
+  ['operations', '/ui#/operations', 'user grant role'],
 ] as const
-const IN_DOCS: readonly string[] = ['config', 'keys', 'changes', 'rollout']
+const IN_DOCS: readonly string[] = [
+  'config',
+  'keys',
+  'changes',
+  'rollout',
+  'shop',
+  'typo',
+  'region-down',
+  'aborted',
+]
 
 const SCHEMAS = {
   'shop/': z.object({
@@ -99,19 +115,17 @@ async function clientOf(url: string, name: string): Promise<Client> {
 }
 
 async function seed(url: string): Promise<void> {
-  const admin = connect({ url })
-  await admin.call(rpc.RoleAdd, { name: 'editor' })
+  const q = await clientOf(url, 'root')
+  await q.call(rpc.RoleAdd, { name: 'editor' })
   for (const folder of ['config', 'flags', 'shop', 'tenants']) {
     const range = { key: bytes(`${folder}/`), range_end: bytes(`${folder}0`) }
     const perm = { permType: 'READWRITE', ...range } as const
-    await admin.call(rpc.RoleGrantPermission, { name: 'editor', perm })
+    await q.call(rpc.RoleGrantPermission, { name: 'editor', perm })
   }
-  for (const name of ['root', 'maria', 'kenji', 'deploy-bot']) {
-    await admin.call(rpc.UserAdd, { name, password: PASSWORD })
-    await admin.call(rpc.UserGrantRole, { user: name, role: name === 'root' ? 'root' : 'editor' })
+  for (const name of ['maria', 'kenji', 'deploy-bot']) {
+    await q.call(rpc.UserAdd, { name, password: PASSWORD })
+    await q.call(rpc.UserGrantRole, { user: name, role: 'editor' })
   }
-  await admin.call(rpc.AuthEnable, {})
-  const q = await clientOf(url, 'root')
   for (const [prefix, schema] of Object.entries(SCHEMAS))
     await q.put(SCHEMA_KEY_PREFIX + prefix, JSON.stringify(z.toJSONSchema(schema, { io: 'input' })))
   await q.put('services/api/fra-1', '10.0.4.17:8080', { ttl: 900 })
@@ -131,8 +145,11 @@ async function captureRollout(page: Page, url: string): Promise<void> {
   await capture(page, 'review')
   await page.getByText('Rollout options').click()
   await capture(page, 'options')
-  await button('Cancel').click()
-  await button('Discard').click()
+  await button('Apply now').click()
+  await page.getByText('Settled.').waitFor()
+  await capture(page, 'saved')
+  await button('Undo this save').click()
+  await page.getByText('Undid revision').waitFor()
   const q = await clientOf(url, 'maria')
   await q.call(rpc.StartRollout, {
     prefix: bytes('shop/'),
@@ -154,7 +171,7 @@ async function captureRollout(page: Page, url: string): Promise<void> {
   await button('Cancel').click()
   await report(q, 'shop/', { trial: true, users: 30, outcome: 'ERROR' })
   await page.getByText('Confirmed: ').waitFor()
-  await capture(page, 'aborted')
+  await capture(page, 'failed')
   await page.goto(`${url}/ui#/changes/shop/`)
   await capture(page, 'result')
 }
@@ -165,35 +182,110 @@ async function capture(page: Page, name: string): Promise<void> {
   await page.waitForTimeout(1500)
   if (IN_DOCS.includes(name)) await page.screenshot({ path: join(root, `docs/ui-${name}.png`) })
   if (directory === undefined) return
+  const original = page.viewportSize() ?? DESKTOP
   for (const [variant, colorScheme, viewport] of VARIANTS) {
     await page.emulateMedia({ colorScheme })
     await page.setViewportSize(viewport)
     const path = resolve(process.env.INIT_CWD ?? '', directory, `${name}-${variant}.png`)
     await page.screenshot({ path, fullPage: true })
   }
-  await page.setViewportSize(DESKTOP)
+  await page.setViewportSize(original)
 }
 
-const cleanUps: (() => Promise<void>)[] = []
-const dataDir = temporaryDir((cleanUp) => cleanUps.push(cleanUp))
-const browser = await launchBrowser()
-try {
-  const options = ['--port', '0', '--data-dir', dataDir, ...CLUSTER]
-  const url = await waitForUrl(launch('npm', ['start', '--', ...options]))
-  await seed(url)
-  const page = await browser.newPage({ viewport: DESKTOP })
-  await page.goto(`${url}/ui`)
-  await page.getByLabel('Username').fill('root')
-  await page.getByLabel('Password').fill(PASSWORD)
-  await capture(page, 'login')
-  await page.getByRole('button', { name: 'Log in' }).click()
-  await page.getByRole('textbox', { name: 'Discount' }).fill('25')
-  for (const [name, path, text] of PAGES) {
+async function capturePages(
+  page: Page,
+  url: string,
+  pages: typeof ROOT_PAGES | typeof COLLEAGUE_PAGES,
+) {
+  for (const [name, path, text] of pages) {
     await page.goto(url + path)
     await page.getByText(text).filter({ visible: true }).first().waitFor()
     await capture(page, name)
   }
+}
+
+async function logIn(url: string, user: string): Promise<Page> {
+  const page = await browser.newPage({ viewport: DESKTOP })
+  await page.goto(`${url}/ui`)
+  await page.getByLabel('Username').fill(user)
+  await page.getByLabel('Password').fill(PASSWORD)
+  await capture(page, 'login')
+  await page.getByRole('button', { name: 'Log in' }).click()
+  await page.getByRole('textbox', { name: 'Discount' }).waitFor()
+  return page
+}
+
+async function captureProduction(): Promise<void> {
+  const env = { QUORATE_ROOT_PASSWORD: PASSWORD, QUORATE_ENVIRONMENT: 'production' }
+  const { url } = await startCluster(CLUSTER, env)
+  await fetch(`${url}/clusters/default`, {
+    method: 'POST',
+    headers: { authorization: `Basic ${btoa(`root:${PASSWORD}`)}` },
+  })
+  await seed(url)
+  const admin = await logIn(url, 'root')
+  await capturePages(admin, url, ROOT_PAGES)
+  await admin.close()
+  const page = await logIn(url, 'maria')
+  await page.getByRole('textbox', { name: 'Discount' }).fill('25')
+  await capturePages(page, url, COLLEAGUE_PAGES)
   await captureRollout(page, url)
+  await page.close()
+}
+
+/** Follows the tutorial with the app that `quorate create` writes. */
+async function captureTutorial(): Promise<void> {
+  const { url, dir } = await startCluster(['--separate'], {})
+  const q = connect({ url })
+  const { json } = await exportSchema({ definition: shop, file: import.meta.filename })
+  await q.put(`${SCHEMA_KEY_PREFIX}shop/`, json)
+  const put = (field: string, value: unknown) => op.put(`shop/${field}`, JSON.stringify(value))
+  await q
+    .txn()
+    .then(...Object.entries(values).map(([field, value]) => put(field, value)))
+    .commit()
+  await q.put('shop/sale', 'true')
+  const app = createApp(q, `${url}/ui`).onError((_, c) => c.text('', 500))
+  const visit = (user: number) => app.request('/', { headers: { cookie: `user=${user}` } })
+
+  const page = await browser.newPage({ viewport: { width: 640, height: 600 } })
+  await page.setContent(await (await visit(0)).text())
+  await capture(page, 'shop')
+
+  await page.setViewportSize({ width: 1000, height: 670 })
+  await page.goto(`${url}/ui`)
+  await page.getByRole('textbox', { name: 'discount' }).fill('25%')
+  await capture(page, 'typo')
+  await page.getByRole('button', { name: 'Discard' }).click()
+
+  await page.setViewportSize({ width: 1000, height: 572 })
+  const changes = [{ field: 'currency', value: bytes('"EURO"') }]
+  await q.call(rpc.StartRollout, { prefix: bytes('shop/'), changes, stages: [25], bake_seconds: 5 })
+  const confirmed = page.getByText('Confirmed: ')
+  for (let user = 1; !(await confirmed.isVisible()); user++) {
+    await visit(user)
+    await page.waitForTimeout(50)
+  }
+  await capture(page, 'aborted')
+
+  await page.setViewportSize({ width: 1000, height: 615 })
+  await page.getByRole('link', { name: 'Overview' }).click()
+  await killMember(join(dir, 'run'), 'm2')
+  await page.getByText('is unreachable').waitFor()
+  await capture(page, 'region-down')
+}
+
+async function startCluster(args: readonly string[], env: Record<string, string>) {
+  const dir = temporaryDir((cleanUp) => cleanUps.push(cleanUp))
+  const server = start(['--port', '0', '--data-dir', dir, ...args], { direct: true, env })
+  return { url: await waitForUrl(server), dir }
+}
+
+const cleanUps: (() => Promise<void>)[] = []
+const browser = await launchBrowser()
+try {
+  await captureProduction()
+  await captureTutorial()
 } finally {
   await browser.close()
   for (const cleanUp of cleanUps) await cleanUp()

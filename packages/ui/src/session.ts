@@ -2,7 +2,7 @@
 
 import { type CallOptions, type Client, connect, QuorateError } from '@quorate/client'
 import type { Cluster } from '@quorate/client/internal'
-import { Authenticate, RoleGet, Status, UserGet } from '@quorate/client/rpc'
+import { Authenticate, RoleGet, Status, UserChangePassword, UserGet } from '@quorate/client/rpc'
 import { type Raw, type Span, toRaw } from './keys/raw.ts'
 import { hasReason } from './reason.ts'
 
@@ -36,7 +36,7 @@ export const clusterURL = location.href.replace(/\/ui\/?(?:[?#].*)?$/, '')
 const TARGET = /(?:\/clusters\/([^/]+))?(?:\/members\/[^/]+)?$/
 /** The base URL of the deployment. */
 export const deploymentURL = clusterURL.replace(TARGET, '')
-/** The deployment's address without the scheme, which tells environments apart. */
+/** The deployment's address without the scheme. */
 export const deploymentName = deploymentURL.replace(/^\w+:\/\//, '')
 export const clusterName = TARGET.exec(clusterURL)?.[1] ?? 'default'
 /** The sessionStorage key for the token. The password is never stored. */
@@ -55,6 +55,15 @@ function needsLogin(error: unknown): boolean {
 /** The person who is signed in with Cloudflare Access, or null. `resume` sets it. */
 export let accessUser: string | null = null
 let isProtected = false
+/** The deployment's name, or else its address. It is untrusted text. `resume` sets it. */
+export let environment = deploymentName
+
+/** `named` is the Worker's QUORATE_ENVIRONMENT, which `wrangler dev` passes on as well. */
+function environmentOf(named: string | null): string {
+  const isLoopback = /^(localhost|127\.0\.0\.1|\[::1\])$/.test(location.hostname)
+  if (isLoopback && !isProtected) return 'local'
+  return named === null ? deploymentName : decodeURIComponent(named)
+}
 
 /**
  * Resumes the stored login, or else opens a session as `accessUser` or without a user. Returns null
@@ -64,6 +73,7 @@ export async function resume(): Promise<Session | null> {
   const { headers } = await fetchOrThrow(`${clusterURL}/version`, undefined)
   accessUser = headers.get('quorate-access-user')
   isProtected = headers.has('quorate-auth-required')
+  environment = environmentOf(headers.get('quorate-environment'))
   const stored: Login = JSON.parse(sessionStorage.getItem(STORAGE_KEY) ?? '{}')
   const isCurrent = stored.token !== undefined || stored.user === accessUser
   return open(isCurrent ? stored : { user: accessUser ?? undefined })
@@ -79,6 +89,16 @@ export async function logIn(name: string, password: string): Promise<Session | n
 export function logOut(session: Session | null): void {
   sessionStorage.removeItem(STORAGE_KEY)
   session?.client.close()
+}
+
+/** The change invalidates all of the user's tokens, so the caller must log in again. */
+export async function changePassword(
+  { authorization: token, user }: Session,
+  current: string,
+  password: string,
+): Promise<void> {
+  const request = { name: user ?? '', password, quorate_current_password: current }
+  await connect({ url: clusterURL, token }).call(UserChangePassword, request)
 }
 
 /** The keep-alive interval. A token expires after 300 s without use. */
@@ -159,7 +179,11 @@ async function fetchOrThrow(
   const response = await fetch(path, {
     ...init,
     // Without the first header, a 401 would make the browser show its own password prompt.
-    headers: { 'x-requested-with': 'XMLHttpRequest', ...(authorization && { authorization }) },
+    headers: {
+      'x-requested-with': 'XMLHttpRequest',
+      ...(authorization && { authorization }),
+      ...init.headers,
+    },
   })
   if (response.ok) return response
   throw httpError(response.status, await response.text(), response.headers.get('quorate-reason'))

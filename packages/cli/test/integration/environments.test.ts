@@ -44,7 +44,7 @@ async function startEnvironment(dir: string, name: string) {
   mkdirSync(account)
   writeFileSync(join(account, 'account.json'), '{"versions":[],"live":[]}')
   const args = ['--port', '0', '--members', '1', '--data-dir', join(account, 'data')]
-  const env = { QUORATE_ROOT_PASSWORD: password }
+  const env = { QUORATE_ROOT_PASSWORD: password, QUORATE_ENVIRONMENT: name }
   const url = await waitForUrl(start(args, { direct: true, env }))
   const q = connect({ url, username: 'root', password, session: false, timeout: 60_000 })
   return { name, account, password, url, q }

@@ -379,9 +379,15 @@ function describeMembers(data: DataDir, ports: Ports, pids: ReadonlyMap<string, 
  * proxies share with the members. By default, a new secret is generated on each start.
  */
 function authEnv(source: Readonly<Record<string, string | undefined>>): Record<string, string> {
-  const env: Record<string, string> = { [GRPC_SECRET]: randomBytes(32).toString('hex') }
+  const env: Record<string, string> = {
+    [GRPC_SECRET]: randomBytes(32).toString('hex'),
+    QUORATE_ENVIRONMENT: 'local',
+  }
   for (const [name, value] of Object.entries(source)) {
-    if (/^QUORATE_(OPEN|GRPC_SECRET|(JWT|PASSWORD|ROOT|BACKUP)_[A-Z0-9_]+)$/.test(name) && value)
+    if (
+      /^QUORATE_(OPEN|ENVIRONMENT|GRPC_SECRET|(JWT|PASSWORD|ROOT|BACKUP)_[A-Z0-9_]+)$/.test(name) &&
+      value
+    )
       env[name] = value
   }
   return env

@@ -155,7 +155,7 @@ function collectSecrets(
 ): Record<string, string> {
   const secrets: Record<string, string> = { [GRPC_SECRET]: randomBytes(32).toString('hex') }
   for (const [name, value] of Object.entries(env))
-    if (/^QUORATE_(OPEN|(PASSWORD|ROOT|BACKUP|JWT)_[A-Z0-9_]+)$/.test(name) && value)
+    if (/^QUORATE_(OPEN|ENVIRONMENT|(PASSWORD|ROOT|BACKUP|JWT)_[A-Z0-9_]+)$/.test(name) && value)
       secrets[name] = value
   const { QUORATE_ROOT_PASSWORD: password = '', QUORATE_OPEN } = secrets
   // If the password is too short, the Worker would reject every request, including the bootstrap.

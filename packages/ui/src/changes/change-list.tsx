@@ -43,7 +43,7 @@ export function ChangeList({ changes, first, compact, hidesKeys, actionFor }: Ch
   const left = changes.length - shown
   return (
     <>
-      {changes.slice(0, shown).map((change) => {
+      {changes.slice(0, shown).map((change, i) => {
         const [key, kind] = [toRaw(change.keyBytes), kindOf(change)]
         const [from, to] = [change.previous?.value ?? null, change.entry?.value ?? null]
         const [before, after] = [inlineText(from), inlineText(to)]
@@ -67,7 +67,7 @@ export function ChangeList({ changes, first, compact, hidesKeys, actionFor }: Ch
                   </span>
                 )}
                 {losesLease && <Badge tone="warning">lease removed</Badge>}
-                {compact && left > 0 && <span class="hint">and more</span>}
+                {compact && left > 0 && i === shown - 1 && <span class="hint">and more</span>}
                 {!compact && kind === 'update' && from === null && (
                   <span class="hint">The previous value was compacted.</span>
                 )}

@@ -2,6 +2,7 @@
 import type { HistoryPage } from '@quorate/client'
 import { Archive, ChevronLeft, ChevronRight, Clock, History, Lock } from 'lucide'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { usePlainKeys } from '../config/prefixes.tsx'
 import { formatKey, type Raw, rawOf } from '../keys/raw.ts'
 import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
@@ -42,6 +43,7 @@ export function ChangesPage({ session, prefix }: { session: Session; prefix: Raw
     const timer = setTimeout(() => setAuthor(typedAuthor.trim()), TYPING_MS)
     return () => clearTimeout(timer)
   }, [typedAuthor])
+  const hasPlainKeys = usePlainKeys(session)
   const [showsLeased, setShowsLeased] = useState(false)
   return (
     <div class="page changes-page">
@@ -65,14 +67,16 @@ export function ChangesPage({ session, prefix }: { session: Session; prefix: Raw
           value={typedAuthor}
           onInput={(event) => setTypedAuthor(event.currentTarget.value)}
         />
-        <label class="check" title="Such as locks and service registrations">
-          <input
-            type="checkbox"
-            checked={showsLeased}
-            onChange={() => setShowsLeased(!showsLeased)}
-          />
-          Show keys with a lease
-        </label>
+        {hasPlainKeys && (
+          <label class="check" title="Such as locks and service registrations">
+            <input
+              type="checkbox"
+              checked={showsLeased}
+              onChange={() => setShowsLeased(!showsLeased)}
+            />
+            Show keys with a lease
+          </label>
+        )}
       </div>
       <Timeline session={session} keys={{ prefix }} filter={{ author, showsLeased }} />
     </div>

@@ -21,7 +21,7 @@ const ICONS: Readonly<Record<HistoryRevision['cause'], IconNode>> = {
   leaseExpired: TimerOff,
   leaseRevoked: TimerOff,
 }
-const FIRST_CHANGES = { compact: 1, list: 3, page: 20 }
+const FIRST_CHANGES = { compact: 2, list: 3, page: 20 }
 
 interface RevisionProps {
   readonly session: Session

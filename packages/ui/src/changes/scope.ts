@@ -45,11 +45,13 @@ export function commonScope([first = '', ...rest]: readonly Raw[], within: Scope
   return prefix.length > within.prefix.length ? { prefix } : within
 }
 
+export function contains(outer: Span, { from, to }: Span): boolean {
+  return outer.from <= from && (outer.to === null || (to !== null && to <= outer.to))
+}
+
 export function covers(spans: readonly Span[], keys: Scope): boolean {
-  const { from, to } = spanOfScope(keys)
-  return spans.some(
-    (span) => span.from <= from && (span.to === null || (to !== null && to <= span.to)),
-  )
+  const inner = spanOfScope(keys)
+  return spans.some((span) => contains(span, inner))
 }
 
 /**

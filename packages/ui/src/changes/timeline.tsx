@@ -49,7 +49,7 @@ function Revisions({ session, keys, limit = 25, compact = false, ...props }: Tim
     />
   )
   const empty = entries.length === 0 && (
-    <NoChanges keys={keys} filter={filter} hasOlder={next !== null} />
+    <NoChanges keys={keys} filter={filter} hasOlder={next !== null} isRoot={session.isRoot} />
   )
   if (compact)
     return (
@@ -104,14 +104,14 @@ function Revisions({ session, keys, limit = 25, compact = false, ...props }: Tim
   )
 }
 
-function NoChanges(props: { keys: Scope; filter: Filter; hasOlder: boolean }) {
-  const { keys, filter, hasOlder } = props
+function NoChanges(props: { keys: Scope; filter: Filter; hasOlder: boolean; isRoot: boolean }) {
+  const { keys, filter, hasOlder, isRoot } = props
   return (
     <EmptyState icon={History} title={hasOlder ? 'No recent changes' : 'No changes yet'}>
       <p>
         Changes to {describeScope(keys)}
         {filter.author && ' by this author'} appear here as they happen.
-        {!filter.showsLeased && ' Keys with a lease are hidden.'}
+        {!filter.showsLeased && isRoot && ' Keys with a lease are hidden.'}
       </p>
     </EmptyState>
   )

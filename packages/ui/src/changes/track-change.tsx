@@ -1,15 +1,19 @@
 /** A toast that shows a committed change reaching each region. See docs/internals/settle.md. */
 import type { SettleMember, SettleProgress } from '@quorate/client'
-import { Check, CircleCheck, LoaderCircle, TriangleAlert } from 'lucide'
+import { Check, CircleCheck, LoaderCircle, TriangleAlert, Undo2 } from 'lucide'
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
 import { REGIONS } from '../cluster/regions.ts'
 import { describeError } from '../parts/describe-error.ts'
+import { Failure } from '../parts/dialog.tsx'
 import { Icon } from '../parts/icon.tsx'
 import { showToast } from '../parts/toast.tsx'
 import { hrefOf } from '../router.ts'
 import type { Session } from '../session.ts'
+import { type SavedKey, UndoConflict, undoSave } from './undo.ts'
 
 const DONE_VISIBLE_MS = 5000
+/** Leaves time to look at the app before deciding. */
+const UNDO_VISIBLE_MS = 30_000
 
 interface Status {
   readonly phase: keyof typeof ICONS
@@ -17,14 +21,22 @@ interface Status {
 }
 
 const ICONS = { waiting: LoaderCircle, done: CircleCheck, failed: TriangleAlert }
-const STARTED: Status = { phase: 'waiting', text: 'Committed. Reaching each region…' }
+const STARTED: Status = { phase: 'waiting', text: 'Reaching each region…' }
 
 let dismissLast = (): void => {}
 
-/** Replaces the previous change's toast, because settling a revision settles all earlier ones. */
-export function trackChange(session: Session, revision: bigint, title: string): void {
+/**
+ * Replaces the previous change's toast, because settling a revision settles all earlier ones. With
+ * `saved`, the toast offers to undo the change.
+ */
+export function trackChange(
+  session: Session,
+  revision: bigint,
+  title: string,
+  saved: readonly SavedKey[] = [],
+): void {
   dismissLast()
-  const content = <Progress {...{ session, revision, title }} onDone={() => dismiss()} />
+  const content = <Progress {...{ session, revision, title, saved }} onDone={() => dismiss()} />
   const dismiss = showToast(content, { durationMs: null })
   dismissLast = dismiss
 }
@@ -33,34 +45,46 @@ interface ProgressProps {
   readonly session: Session
   readonly revision: bigint
   readonly title: string
+  readonly saved: readonly SavedKey[]
   readonly onDone: () => void
 }
 
-function Progress({ session: { client }, revision, title, onDone }: ProgressProps) {
+function Progress({ session, revision, title, saved, onDone }: ProgressProps) {
+  const { client, isRoot } = session
+  // Only root has the Cluster page, which explains the members' names.
+  const nameOf = ({ name, region }: SettleMember) =>
+    isRoot ? name : (REGIONS[region]?.title ?? name)
   // Responses can arrive out of order, so the replaced toast may have been for a later write.
   const [goal] = useState(client.revision > revision ? client.revision : revision)
   const [members, setMembers] = useState<readonly SettleMember[]>([])
   const [{ phase, text }, setStatus] = useState(STARTED)
   const [attempt, setAttempt] = useState(0)
+  const [isUndoing, setUndoing] = useState(false)
   useLayoutEffect(() => {
     const controller = new AbortController()
+    const names = new Map<string, string>()
     const onProgress = (progress: SettleProgress): void => {
       setMembers(progress.members)
-      setStatus({ phase: 'waiting', text: describeWait(progress) })
+      for (const member of progress.members) names.set(member.name, nameOf(member))
+      const missing = progress.members.filter(({ confirmed }) => !confirmed).map(nameOf)
+      setStatus({ phase: 'waiting', text: describeWait(missing, progress.remainingMs) })
     }
     setStatus(STARTED)
     client
       .settle(goal, { signal: controller.signal, onProgress })
-      .then(({ unconfirmed }) => describeSettled(unconfirmed))
+      .then(({ unconfirmed }) =>
+        describeSettled(unconfirmed.map((name) => names.get(name) ?? name)),
+      )
       .catch(describeFailure)
       .then((status) => controller.signal.aborted || setStatus(status))
     return () => controller.abort()
   }, [attempt])
   useEffect(() => {
-    if (phase !== 'done' || members.some(({ confirmed }) => !confirmed)) return undefined
-    const timer = setTimeout(onDone, DONE_VISIBLE_MS)
+    if (phase !== 'done' || isUndoing || members.some(({ confirmed }) => !confirmed))
+      return undefined
+    const timer = setTimeout(onDone, saved.length > 0 ? UNDO_VISIBLE_MS : DONE_VISIBLE_MS)
     return () => clearTimeout(timer)
-  }, [phase])
+  }, [phase, isUndoing])
   return (
     <div class="settle-progress">
       <span class={phase}>
@@ -80,7 +104,7 @@ function Progress({ session: { client }, revision, title, onDone }: ProgressProp
                 <span class={memberPhase}>
                   <Icon of={confirmed ? Check : ICONS[memberPhase]} />
                 </span>
-                {regionTitle(region)} <span class="hint">{name}</span>
+                {regionTitle(region)} {isRoot && <span class="hint">{name}</span>}
                 <span class="unseen">: {state}</span>
               </li>
             )
@@ -92,7 +116,47 @@ function Progress({ session: { client }, revision, title, onDone }: ProgressProp
           Check again
         </button>
       )}
+      {saved.length > 0 && (
+        <Undo {...{ session, revision, saved }} onStart={() => setUndoing(true)} />
+      )}
     </div>
+  )
+}
+
+interface UndoProps extends Pick<ProgressProps, 'session' | 'revision' | 'saved'> {
+  readonly onStart: () => void
+}
+
+function Undo({ session, revision, saved, onStart }: UndoProps) {
+  const [isBusy, setBusy] = useState(false)
+  const [error, setError] = useState<unknown>(null)
+  const undo = async () => {
+    onStart()
+    setBusy(true)
+    setError(null)
+    try {
+      const undone = await undoSave(session, revision, saved)
+      trackChange(session, undone, `Undid revision ${revision}`)
+    } catch (thrown) {
+      setError(thrown)
+      setBusy(false)
+    }
+  }
+  return (
+    <>
+      {error !== null && <Failure>{describeError(error)}</Failure>}
+      {!(error instanceof UndoConflict) && (
+        <button
+          type="button"
+          class="small"
+          aria-label="Undo this save"
+          disabled={isBusy}
+          onClick={undo}
+        >
+          <Icon of={Undo2} /> Undo
+        </button>
+      )}
+    </>
   )
 }
 
@@ -100,9 +164,8 @@ function regionTitle(region: string): string {
   return REGIONS[region]?.title ?? region
 }
 
-function describeWait({ members, remainingMs }: SettleProgress): string {
+function describeWait(missing: readonly string[], remainingMs: number): string {
   const wait = `${Math.max(1, Math.round(remainingMs / 1000))} s`
-  const missing = members.filter(({ confirmed }) => !confirmed).map(({ name }) => name)
   return missing.length === 0
     ? `Reached every region. Cached copies expire within ${wait}…`
     : `Waiting for ${missing.join(', ')}. Older data expires there within ${wait}…`

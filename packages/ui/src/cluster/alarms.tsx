@@ -1,8 +1,7 @@
 /** Shows active alarms and how to clear them. */
 
-import { Alarm, type AlarmMember, Compact } from '@quorate/client/rpc'
+import { Alarm, type AlarmMember, Compact, Defragment } from '@quorate/client/rpc'
 import { useEffect, useState } from 'preact/hooks'
-import { defragment } from '../operations/maintenance.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { hasReason } from '../reason.ts'
@@ -85,5 +84,10 @@ async function freeSpace(session: Session, cluster: ClusterInfo): Promise<void> 
     // Another client has already compacted this revision.
     if (!hasReason(error, 'compacted')) throw error
   }
-  await defragment(session, cluster)
+  // Each member has removed the compacted data once it responds.
+  for (const { name, status } of cluster.members) {
+    if (status === null) continue
+    const client = session.member(name)
+    await client.call(Defragment, {}, { timeout: 60_000 }).finally(() => client.close())
+  }
 }

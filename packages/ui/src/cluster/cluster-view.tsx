@@ -1,9 +1,8 @@
 /** The Cluster tab: member health and membership. */
 
-import { Card, PageHeader } from '../parts/layout.tsx'
+import { PageHeader } from '../parts/layout.tsx'
 import type { Session } from '../session.ts'
 import { Alarms } from './alarms.tsx'
-import { WriteChart } from './chart.tsx'
 import { LeaderChanges } from './leader-changes.tsx'
 import { Members } from './members.tsx'
 import { useCluster } from './poll.ts'
@@ -22,9 +21,6 @@ export function ClusterView({ session }: { readonly session: Session }) {
           <Summary cluster={cluster} />
           <Alarms session={session} cluster={cluster} onDone={refresh} />
           <Members session={session} cluster={cluster} onDone={refresh} />
-          <Card title="Writes per second" description="Measured while the dashboard is open.">
-            <WriteChart polls={polls} />
-          </Card>
           {session.isRoot && <LeaderChanges session={session} cluster={cluster} />}
           {session.isRoot && (
             <p class="hint">

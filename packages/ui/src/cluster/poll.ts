@@ -1,21 +1,25 @@
 /** Polls the status of every member while the page is visible. */
-import type { Client } from '@quorate/client'
+import { QuorateError } from '@quorate/client'
+import { fromJSON } from '@quorate/client/internal'
 import { MemberList, Status, type StatusResponse } from '@quorate/client/rpc'
 import { createContext } from 'preact'
 import { useContext, useEffect, useState } from 'preact/hooks'
 import { parseVitals, type Vitals } from '../../../../src/base/vitals.ts'
 import { replicaRegion } from '../../../../src/cluster/replicas.ts'
 import { startPolling } from '../parts/polling.ts'
+import { hasReason } from '../reason.ts'
 import type { Session } from '../session.ts'
 
 /** The poll interval. Neither MemberList nor Status wakes a sleeping member. */
 const POLL_MS = 3000
-/** A member that does not respond within this time is shown as unreachable. */
-const TIMEOUT_MS = 2500
+/** How long the deployment waits for a member or a quorum. The browser's delays do not count. */
+const TIMEOUT_MS = 4000
+/** If the browser receives nothing in this time, the poll fails and says nothing about members. */
+const BROWSER_TIMEOUT_MS = 60_000
 /** Metrics are polled less often, because they are much larger than a status. */
 const METRICS_POLL_MS = 9000
-/** The number of polls kept for the chart, which covers five minutes. */
-const MAX_POLLS = 100
+/** The number of polls that are kept. A banner needs all of them to agree. */
+export const KEPT_POLLS = 2
 
 /** A `joining` member has been added but has not received the data yet. */
 export type State = 'leader' | 'follower' | 'learner' | 'replica' | 'joining' | 'unreachable'
@@ -40,7 +44,7 @@ export interface MemberInfo {
 }
 
 export interface ClusterInfo {
-  readonly atMs: number
+  readonly hasQuorum: boolean
   readonly members: readonly MemberInfo[]
   /**
    * The leader reported by the member with the highest term. Null if there is no leader or it is
@@ -52,7 +56,6 @@ export interface ClusterInfo {
 
 /** The per-member state that is kept between polls. */
 interface PolledMember {
-  readonly client: Client
   vitals: Vitals | null
   error: string | null
   /** When the metrics were last fetched, from `performance.now()`. */
@@ -65,14 +68,12 @@ async function pollCluster(
   session: Session,
   polled: Map<string, PolledMember>,
 ): Promise<ClusterInfo> {
-  const options = { timeout: TIMEOUT_MS }
   const { members } = await session.client.call(MemberList, { linearizable: false })
   const requests = members.map(async ({ ID: id, name: memberName, peerURLs, isLearner }) => {
     // A joining member has no name yet, so take it from the peer URL.
     const [, urlName = '', region = ''] = PEER_URL.exec(peerURLs[0] ?? '') ?? []
     const name = memberName || urlName
     const member = polled.get(name) ?? {
-      client: session.member(name),
       vitals: null,
       error: null,
       readAtMs: 0,
@@ -86,7 +87,10 @@ async function pollCluster(
     const isJoining = memberName === ''
     const status = isJoining
       ? null
-      : await member.client.call(Status, {}, options).catch(failed('status'))
+      : await readStatus(session, name).catch((error) => {
+          if (error instanceof QuorateError) return failed('status')(error)
+          throw error
+        })
     const latencyMs = performance.now() - startedAt
     if (status === null) member.vitals = null
     else if (member.vitals === null || startedAt - member.readAtMs >= METRICS_POLL_MS) {
@@ -118,15 +122,49 @@ async function pollCluster(
     return { ...member, state: isJoining ? 'joining' : status === null ? 'unreachable' : role }
   })
   return {
-    atMs: Date.now(),
+    hasQuorum: await hasQuorum(session, all),
     members: all,
     leader: all.find(({ state }) => state === 'leader') ?? null,
     revision: responses.reduce((highest, { header }) => max(highest, header?.revision ?? 0n), 0n),
   }
 }
 
+/**
+ * Makes one attempt at a call. Unlike the client, it throws a QuorateError only if the deployment
+ * has responded with an error.
+ */
+async function ask(session: Session, path: string, request: object): Promise<unknown> {
+  const response = await session.request(path, {
+    method: 'POST',
+    body: JSON.stringify(request),
+    headers: { 'grpc-timeout': `${TIMEOUT_MS}m` },
+    signal: AbortSignal.timeout(BROWSER_TIMEOUT_MS),
+  })
+  return response.json()
+}
+
+async function readStatus(session: Session, name: string): Promise<StatusResponse> {
+  return fromJSON(Status.response, await ask(session, `/members/${name}/v3/${Status.path}`, {}))
+}
+
+/**
+ * Reports whether a majority of the voters has a leader. If their statuses do not show that, a
+ * linearizable read decides, because members that are asleep or out of reach can still form one.
+ */
+async function hasQuorum(session: Session, members: readonly MemberInfo[]): Promise<boolean> {
+  const voters = members.filter(({ isLearner }) => !isLearner)
+  if (voters.filter(({ status }) => status?.leader).length * 2 > voters.length) return true
+  try {
+    await ask(session, `/v3/${MemberList.path}`, { linearizable: true })
+    return true
+  } catch (error) {
+    if (hasReason(error, 'noLeader', 'timeout', 'deadlineExceeded')) return false
+    throw error
+  }
+}
+
 async function readVitals(session: Session, name: string): Promise<Vitals> {
-  const signal = AbortSignal.timeout(TIMEOUT_MS)
+  const signal = AbortSignal.timeout(BROWSER_TIMEOUT_MS)
   const response = await session.request(`/members/${name}/metrics`, { signal })
   return parseVitals(await response.text(), name)
 }
@@ -155,13 +193,9 @@ export function useClusterPolls(session: Session) {
     const polled = new Map<string, PolledMember>()
     const poll = async (isStopped: () => boolean) => {
       const next = await pollCluster(session, polled)
-      if (!isStopped()) setPolls((past) => [...past, next].slice(-MAX_POLLS))
+      if (!isStopped()) setPolls((past) => [...past, next].slice(-KEPT_POLLS))
     }
-    const end = startPolling(poll, POLL_MS, setError)
-    return () => {
-      end()
-      for (const { client } of polled.values()) client.close()
-    }
+    return startPolling(poll, POLL_MS, setError)
   }, [session, generation])
   return { polls, error, refresh: () => setGeneration((done) => done + 1) }
 }

@@ -10,6 +10,7 @@ import { mayWrite, readableSpans } from '../keys/read.ts'
 import { Failure } from '../parts/dialog.tsx'
 import { Icon } from '../parts/icon.tsx'
 import { Card } from '../parts/layout.tsx'
+import { hrefOf } from '../router.ts'
 import type { Session } from '../session.ts'
 import { FieldRow } from './field-row.tsx'
 import { type Edit, type Edits, type Field, fieldOf, isUnchanged, modRevision } from './fields.ts'
@@ -165,6 +166,11 @@ function Fields(props: FieldsProps) {
         <p class="empty">This schema has no fields that you may read.</p>
       )}
       <Records {...{ config, edits, pinned, query, rowOf }} onAdd={isReadOnly ? null : add} />
+      {config.hasFolders && (
+        <p class="hint">
+          This prefix also has <a href={hrefOf({ page: 'keys', prefix })}>keys in subfolders</a>.
+        </p>
+      )}
     </>
   )
 }

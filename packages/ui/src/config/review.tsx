@@ -8,7 +8,7 @@ import { type Raw, shortName, toBytes } from '../keys/raw.ts'
 import { ConfirmDialog } from '../parts/dialog.tsx'
 import { Icon } from '../parts/icon.tsx'
 import { showToast } from '../parts/toast.tsx'
-import { clusterName, type Session } from '../session.ts'
+import type { Session } from '../session.ts'
 import { describeValue } from './field-row.tsx'
 import { type Field, isUnchanged, modRevision } from './fields.ts'
 import { DEFAULT_OPTIONS, RolloutOptions } from './rollout-options.tsx'
@@ -63,7 +63,14 @@ export function Review(props: ReviewProps) {
   const apply = async () => {
     const revision = await saveFields(session.client, toBytes(prefix), changes, message).catch(fail)
     onSaved(edited, revision)
-    trackChange(session, revision, `Saved ${countChanges(edited)}`)
+    const saved = edited
+      .filter((field) => !isUnchanged(field))
+      .map(({ name, text, stored }) => ({
+        key: prefix + name,
+        before: stored.text === null ? null : { value: stored.text },
+        isDeleted: text === null,
+      }))
+    trackChange(session, revision, `Saved ${countChanges(edited)}`, saved)
   }
   const rollOut = async () => {
     await rollOutFields(session.client, toBytes(prefix), changes, { ...options, message }).catch(
@@ -82,13 +89,14 @@ export function Review(props: ReviewProps) {
     >
       <div class="rollback-preview">
         <p class="hint">
-          {edited.length > 1 ? 'These changes take effect together' : 'This change takes effect'} in{' '}
+          {edited.length > 1 ? 'These changes take effect together' : 'This change takes effect'}
           {prefix !== '' && (
             <>
-              <code>{shortName(prefix)}</code> on{' '}
+              {' '}
+              in <code>{shortName(prefix)}</code>
             </>
           )}
-          the {clusterName} cluster.
+          .
         </p>
         {edited.some(({ name }) => mayInclude(trial, name)) && (
           <p class="caution">

@@ -4,6 +4,7 @@ import { isFieldName } from '@quorate/client/internal'
 import { GetSchema } from '@quorate/client/rpc'
 import { useEffect, useState } from 'preact/hooks'
 import { PrefixSchema, SCHEMA_KEY_PREFIX, type ValueIssue } from '../../../../src/schema/index.ts'
+import { isResultKey } from '../changes/rollout-result.ts'
 import { spanOfScope } from '../changes/scope.ts'
 import { prefixEnd, type Raw, toBytes, toRaw } from '../keys/raw.ts'
 import { follow, readableSpans, toClientRange } from '../keys/read.ts'
@@ -31,6 +32,8 @@ export interface Configuration {
   readonly schema: PrefixSchema
   /** By the field's name within the prefix. */
   readonly values: Map<Raw, Stored>
+  /** Whether the prefix had keys in subfolders when it was loaded. Those are not fields. */
+  hasFolders: boolean
 }
 
 type Written = Pick<Entry, 'value'>
@@ -54,7 +57,7 @@ async function load(session: Session, prefix: Raw, signal: AbortSignal) {
   const revision = response.header?.revision ?? 0n
   if (response.schema.length === 0) return { config: null, revision }
   const schema = new PrefixSchema(response.schema, { thorough: true })
-  const config: Configuration = { schema, values: new Map() }
+  const config: Configuration = { schema, values: new Map(), hasFolders: false }
   let bytes = 0
   for (const { from: first, to } of readableSpans(session, spanOfScope({ prefix })))
     for (let from: Raw | null = first; from !== null && (to === null || from < to); ) {
@@ -65,8 +68,9 @@ async function load(session: Session, prefix: Raw, signal: AbortSignal) {
         name = toRaw(entry.keyBytes).slice(prefix.length)
         bytes += entry.keyBytes.length + entry.value.length
         record(config, name, entry.revision, entry)
+        config.hasFolders ||= name.includes('/') && !isResultKey(prefix + name)
       }
-      if (bytes > MAX_BYTES) throw new Error('This is too large for a form. Use the Keys page.')
+      if (bytes > MAX_BYTES) throw new Error('This is too large for a form. Use the CLI.')
       if (entries.count <= entries.length) break
       // The keys in a subfolder are not fields.
       const folder = name.slice(0, name.indexOf('/') + 1)

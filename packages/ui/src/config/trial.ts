@@ -2,7 +2,7 @@
 import { GetRollout, GetSchema, type Rejection, type Rollout } from '@quorate/client/rpc'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { covers, type Scope, spanOfScope } from '../changes/scope.ts'
-import { type Raw, rawOf, toBytes, toRaw } from '../keys/raw.ts'
+import { folderOf, type Raw, rawOf, toBytes, toRaw } from '../keys/raw.ts'
 import { readableSpans } from '../keys/read.ts'
 import { startPolling } from '../parts/polling.ts'
 import type { Session } from '../session.ts'
@@ -81,8 +81,6 @@ export function useRollout(session: Session, prefix: Raw) {
   const { rollout, rejections } = status
   return { rollout, rejections, error, refresh: () => setRefreshes((count) => count + 1) }
 }
-
-const folderOf = (key: Raw): Raw => key.slice(0, key.lastIndexOf('/') + 1)
 
 /** A rollback of more configurations than this gets a general warning. */
 const MAX_CHECKED_PREFIXES = 32

@@ -1,18 +1,19 @@
 /** The value editor. It saves with compare-and-swap, so it never overwrites a concurrent change. */
-import { type Entry, op } from '@quorate/client'
+import type { Entry } from '@quorate/client'
 import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { Diff } from '../changes/diff.tsx'
-import { trackChange } from '../changes/track-change.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
 import type { Session } from '../session.ts'
 import type { Draft } from './drafts.ts'
+import type { Raw } from './raw.ts'
 import { parse } from './value.ts'
+import { writeKey } from './write.ts'
 
 export interface EditorProps {
   readonly session: Session
-  readonly keyBytes: Uint8Array
+  readonly raw: Raw
   readonly draft: Draft
   readonly onChange: (draft: Draft) => void
   readonly onDone: (isSaved: boolean) => void
@@ -26,7 +27,7 @@ interface Conflict {
 }
 
 export function Editor(props: EditorProps) {
-  const { session, keyBytes, draft, onChange, onDone, children } = props
+  const { session, raw, draft, onChange, onDone, children } = props
   const { base, as, text, message } = draft
   const [conflict, setConflict] = useState<Conflict | null>(null)
   const [error, setError] = useState<string | null>(null)
@@ -40,15 +41,9 @@ export function Editor(props: EditorProps) {
     setError(null)
     try {
       const mine = parse(text, as, base?.value ?? new Uint8Array(0))
-      const { succeeded, results, revision } = await session.client
-        .txn()
-        .if(op.compare(keyBytes, 'mod', '==', expected?.revision ?? 0n))
-        .then(op.put(keyBytes, mine, { lease: expected?.lease }))
-        .else(op.get(keyBytes))
-        .commit({ message })
-      if (succeeded) trackChange(session, revision, 'Saved')
-      if (succeeded) onDone(true)
-      else setConflict({ theirs: results[0], mine })
+      const result = await writeKey(session, { key: raw, expected, value: mine, message }, 'Saved')
+      if (result.succeeded) onDone(true)
+      else setConflict({ theirs: result.current, mine })
     } catch (thrown) {
       setError(describeError(thrown))
     }

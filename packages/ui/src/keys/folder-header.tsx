@@ -2,8 +2,8 @@
 
 import { History, Plus, Trash2 } from 'lucide'
 import { useState } from 'preact/hooks'
-import { trackChange } from '../changes/track-change.tsx'
-import { FormLink } from '../config/prefixes.tsx'
+import { covers } from '../changes/scope.ts'
+import { FormLink, formFor, formOf } from '../config/prefixes.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { Icon } from '../parts/icon.tsx'
@@ -12,15 +12,18 @@ import { TextField } from '../parts/text-field.tsx'
 import { hrefOf, navigate } from '../router.ts'
 import type { Session } from '../session.ts'
 import { Heading } from './heading.tsx'
-import { formatKey, formatKeyCount, prefixEnd, type Raw, type Span, toBytes } from './raw.ts'
+import { formatKey, formatKeyCount, prefixEnd, type Raw, type Span } from './raw.ts'
 import { countKeys } from './read.ts'
+import { deleteFolder } from './write.ts'
 
 export interface FolderHeaderProps {
   readonly session: Session
   readonly raw: Raw
+  /** The prefixes with a form in this folder, or null while they are loading. */
+  readonly forms: readonly Raw[] | null
 }
 
-export function FolderHeader({ session, raw }: FolderHeaderProps) {
+export function FolderHeader({ session, raw, forms }: FolderHeaderProps) {
   const [error, setError] = useState<string | null>(null)
   /** The number of keys to delete, or null if the confirmation is closed. */
   const [total, setTotal] = useState<number | null>(null)
@@ -33,13 +36,17 @@ export function FolderHeader({ session, raw }: FolderHeaderProps) {
     }
   }
   const to = prefixEnd(raw)
-  const covers = (span: Span) =>
-    span.from <= raw && (span.to === null || (to !== null && to <= span.to))
   const overlaps = (span: Span) =>
     (span.to === null || raw < span.to) && (to === null || span.from < to)
-  const mayCreate = session.writable.some(overlaps)
+  const hasForm = forms?.includes(raw)
+  // The top level also holds all other folders.
+  const mayCreate = (raw === '' || !hasForm) && session.writable.some(overlaps)
   // The confirmation counts the keys, so the user must be able to read all of them.
-  const mayDelete = raw !== '' && session.writable.some(covers) && session.readable.some(covers)
+  const mayDelete =
+    raw !== '' &&
+    [session.writable, session.readable].every((spans) => covers(spans, { prefix: raw })) &&
+    forms !== null &&
+    !formFor(forms, { prefix: raw })
   return (
     <>
       <Heading raw={raw}>
@@ -66,7 +73,7 @@ export function FolderHeader({ session, raw }: FolderHeaderProps) {
           />
         )}
       </Heading>
-      <FormLink session={session} raw={raw} />
+      {hasForm && <FormLink to={formOf(raw)} />}
       {error !== null && <Failure>{error}</Failure>}
       {total !== null && (
         <DeleteAll
@@ -80,7 +87,7 @@ export function FolderHeader({ session, raw }: FolderHeaderProps) {
   )
 }
 
-interface DeleteAllProps extends FolderHeaderProps {
+interface DeleteAllProps extends Omit<FolderHeaderProps, 'forms'> {
   readonly many: string
   readonly onClose: () => void
 }
@@ -94,10 +101,7 @@ function DeleteAll({ session, raw, many, onClose }: DeleteAllProps) {
       action="Delete all"
       isDangerous
       isReady={typed === name}
-      onConfirm={async () => {
-        const { revision } = await session.client.delete({ prefix: toBytes(raw) })
-        trackChange(session, revision, 'Deleted')
-      }}
+      onConfirm={() => deleteFolder(session, raw)}
       onClose={onClose}
     >
       <p>

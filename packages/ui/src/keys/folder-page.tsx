@@ -1,6 +1,7 @@
 /** A folder as a live table, with search and paging. */
 import { FolderOpen, Lock, Search, SearchX } from 'lucide'
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { usePrefixes } from '../config/prefixes.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
 import { Icon } from '../parts/icon.tsx'
@@ -11,10 +12,10 @@ import { navigate } from '../router.ts'
 import type { Session } from '../session.ts'
 import { FolderHeader } from './folder-header.tsx'
 import { Heading } from './heading.tsx'
-import { KeyTable } from './key-table.tsx'
+import { KeyTable, type KeyTableProps } from './key-table.tsx'
 import { Listing, type ListingOptions } from './listing.ts'
 import { folderHref } from './location.ts'
-import { formatKeyCount, prefixEnd, type Raw, shortName } from './raw.ts'
+import { folderOf, formatKeyCount, prefixEnd, type Raw, shortName } from './raw.ts'
 import { readableSpans } from './read.ts'
 
 const SEARCH_DELAY_MS = 200
@@ -57,6 +58,7 @@ export interface FolderPageProps {
 
 export function FolderPage(props: FolderPageProps) {
   const { session, prefix } = props
+  const { prefixes: forms } = usePrefixes(session, folderOf(prefix))
   if (readableSpans(session, { from: prefix, to: prefixEnd(prefix) }).length === 0)
     return (
       <>
@@ -70,8 +72,8 @@ export function FolderPage(props: FolderPageProps) {
     )
   return (
     <>
-      <FolderHeader session={session} raw={prefix} />
-      <Pages {...props} />
+      <FolderHeader session={session} raw={prefix} forms={forms} />
+      <Pages {...props} forms={forms} />
       <p class="hint">
         To copy keys to or from a file, run <span class="mono">quorate export</span> or{' '}
         <span class="mono">quorate import</span>.
@@ -113,7 +115,7 @@ function SearchBox({ prefix, query }: Omit<FolderPageProps, 'session'>) {
   )
 }
 
-function Pages({ session, prefix, query }: FolderPageProps) {
+function Pages({ session, prefix, query, forms }: FolderPageProps & Pick<KeyTableProps, 'forms'>) {
   const [paging, setPaging] = useState({ query, starts: [] as readonly Raw[] })
   /** The first key of each page after the first, up to the current page. */
   const starts = paging.query === query ? paging.starts : []
@@ -149,7 +151,7 @@ function Pages({ session, prefix, query }: FolderPageProps) {
         </div>
         {listing === undefined && failed === null && <p class="loading">Loading…</p>}
         {listing?.rows.length === 0 && <NoRows listing={listing} />}
-        {listing?.rows[0] && <KeyTable session={session} listing={listing} />}
+        {listing?.rows[0] && <KeyTable {...{ session, listing, forms }} />}
         {(starts.length > 0 || next !== null) && (
           <div class="key-paging bar">
             <span class="hint space">Page {starts.length + 1}</span>

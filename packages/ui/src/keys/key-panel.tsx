@@ -1,11 +1,10 @@
 /** The panel for a single key: its value, metadata and actions. */
-import { type Entry, op } from '@quorate/client'
+import type { Entry } from '@quorate/client'
 import { History, KeyRound, Pencil, Trash2 } from 'lucide'
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { isResultKey } from '../changes/rollout-result.ts'
 import { Timeline } from '../changes/timeline.tsx'
-import { trackChange } from '../changes/track-change.tsx'
-import { FormLink } from '../config/prefixes.tsx'
+import { FormLink, formFor, usePrefixes } from '../config/prefixes.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { Facts } from '../parts/facts.tsx'
@@ -21,9 +20,10 @@ import { Editor } from './editor.tsx'
 import { FormatChoice } from './format-choice.tsx'
 import { Heading } from './heading.tsx'
 import { keyHref } from './location.ts'
-import { formatBytes, type Raw, shortName, toBytes, toRaw } from './raw.ts'
+import { folderOf, formatBytes, type Raw, shortName, toBytes, toRaw } from './raw.ts'
 import { mayWrite, QUORUM_WAIT_MS } from './read.ts'
 import { availableFormats, FORMATS, type Format, format, isEditable } from './value.ts'
+import { writeKey } from './write.ts'
 
 /** Returns a key's entry and keeps it up to date. The entry is undefined while loading. */
 function useEntry(session: Session, raw: Raw) {
@@ -75,10 +75,13 @@ export function KeyPanel({ session, raw }: KeyPanelProps) {
   const { entry, isStale, error } = useEntry(session, raw)
   // This holds the entry from when the dialog opened, so that only that version is deleted.
   const [toDelete, setToDelete] = useState<Entry | null>(null)
+  const { prefixes } = usePrefixes(session, folderOf(raw))
+  const form = prefixes && formFor(prefixes, { key: raw })
+  const mayEdit = form === undefined && mayWrite(session, raw)
   return (
     <>
       <Heading raw={raw}>
-        {entry && mayWrite(session, raw) && (
+        {entry && mayEdit && (
           <Menu
             label="Key actions"
             items={[
@@ -92,12 +95,12 @@ export function KeyPanel({ session, raw }: KeyPanelProps) {
           />
         )}
       </Heading>
-      <FormLink session={session} raw={raw} />
+      {form && <FormLink to={form} />}
       {error !== null && <Failure>{error}</Failure>}
       {isStale && (
         <p class="note stale">This value may be out of date. It updates when a quorum responds.</p>
       )}
-      {entry !== undefined && <CurrentValue session={session} raw={raw} entry={entry} />}
+      {entry !== undefined && <CurrentValue {...{ session, raw, entry, mayEdit }} />}
       {entry === undefined && error === null && <p class="loading">Loading…</p>}
       <h2>History</h2>
       <Timeline session={session} keys={{ key: raw }} />
@@ -108,7 +111,12 @@ export function KeyPanel({ session, raw }: KeyPanelProps) {
   )
 }
 
-function CurrentValue({ session, raw, entry }: KeyPanelProps & { readonly entry: Entry | null }) {
+interface CurrentValueProps extends KeyPanelProps {
+  readonly entry: Entry | null
+  readonly mayEdit: boolean
+}
+
+function CurrentValue({ session, raw, entry, mayEdit }: CurrentValueProps) {
   const [draft, setDraft] = useDraft(session, 'key', raw)
   // Keep the editor open even if the key is deleted. Saving reports the conflict.
   if (draft !== null)
@@ -117,7 +125,7 @@ function CurrentValue({ session, raw, entry }: KeyPanelProps & { readonly entry:
         {entry && <EntryFacts entry={entry} />}
         <Editor
           session={session}
-          keyBytes={toBytes(raw)}
+          raw={raw}
           draft={draft}
           onChange={setDraft}
           onDone={() => setDraft(null)}
@@ -127,9 +135,7 @@ function CurrentValue({ session, raw, entry }: KeyPanelProps & { readonly entry:
   if (entry === null) return <NoKey title="This key does not exist." />
   const edit = (as: Format) =>
     setDraft({ base: entry, as, text: format(entry.value, as), message: '' })
-  return (
-    <ValueCard entry={entry} onEdit={mayWrite(session, raw) && !isResultKey(raw) ? edit : null} />
-  )
+  return <ValueCard entry={entry} onEdit={mayEdit && !isResultKey(raw) ? edit : null} />
 }
 
 /** Shows the value that a key had at a revision. */
@@ -231,14 +237,9 @@ interface DeleteKeyProps {
 function DeleteKey({ session, entry, onClose }: DeleteKeyProps) {
   const { keyBytes, revision } = entry
   const remove = async () => {
-    const result = await session.client
-      .txn()
-      .if(op.compare(keyBytes, 'mod', '==', revision))
-      .then(op.delete(keyBytes))
-      .commit()
-    if (!result.succeeded)
+    const write = { key: toRaw(keyBytes), expected: entry, value: null }
+    if (!(await writeKey(session, write, 'Deleted')).succeeded)
       throw new Error('Not deleted: another client changed the key. Review it and try again.')
-    trackChange(session, result.revision, 'Deleted')
   }
   return (
     <ConfirmDialog

@@ -1,8 +1,7 @@
 /** The rows of the key table. On a phone, each row's cells are stacked. */
-import { op } from '@quorate/client'
 import { Folder, KeyRound, Timer } from 'lucide'
 import { useRef, useState } from 'preact/hooks'
-import { trackChange } from '../changes/track-change.tsx'
+import { formFor } from '../config/prefixes.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { Icon } from '../parts/icon.tsx'
 import { Badge } from '../parts/layout.tsx'
@@ -11,19 +10,22 @@ import { showToast } from '../parts/toast.tsx'
 import type { Session } from '../session.ts'
 import type { KeyRow, Listing, Row } from './listing.ts'
 import { folderHref, keyHref } from './location.ts'
-import { formatBytes, formatKeyCount, rawOf, shortName, toBytes } from './raw.ts'
+import { formatBytes, formatKeyCount, type Raw, rawOf, shortName, toBytes } from './raw.ts'
 import { mayWrite } from './read.ts'
 import type { Summary } from './summary.ts'
+import { writeKey } from './write.ts'
 
 export interface KeyTableProps {
   readonly session: Session
   readonly listing: Listing
+  /** The prefixes that have a form, or null while they are loading. */
+  readonly forms: readonly Raw[] | null
 }
 
 /** The table shows the size of values that are larger than this. */
 const SMALL_VALUE_BYTES = 1024
 
-export function KeyTable({ session, listing }: KeyTableProps) {
+export function KeyTable({ session, listing, forms }: KeyTableProps) {
   const keys = listing.rows.filter((row) => row.kind === 'key')
   const hasAuthors = session.user !== null || keys.some(({ origin }) => origin?.user)
   const hasLeases = keys.some(({ summary }) => summary?.lease)
@@ -32,7 +34,7 @@ export function KeyTable({ session, listing }: KeyTableProps) {
     return (
       <>
         <td class="key-value">
-          <Preview session={session} listing={listing} row={row} />
+          <Preview {...{ session, listing, forms, row }} />
         </td>
         <td>
           {summary && <Badge>{summary.type}</Badge>}
@@ -121,11 +123,13 @@ function Preview(props: PreviewProps) {
   const { summary } = props.row
   if (summary === undefined) return <i>{props.listing.arePreviewsPaused ? 'not loaded' : '…'}</i>
   if (summary.size === 0) return <i>empty</i>
-  if (summary.type === 'Boolean') return <Switch {...props} summary={summary} />
+  const isField = formFor(props.forms ?? [], { key: props.row.raw }) !== undefined
+  if (summary.type === 'Boolean' && !isField) return <Switch {...props} summary={summary} />
   return <span class="mono">{summary.preview}</span>
 }
 
-function Switch({ session, listing, row, summary }: PreviewProps & { readonly summary: Summary }) {
+function Switch(props: PreviewProps & { readonly summary: Summary }) {
+  const { session, listing, forms, row, summary } = props
   const isBusy = useRef(false)
   // The response to a toggle can arrive before the watch reports it.
   const [written, setWritten] = useState({ revision: 0n, isOn: false })
@@ -137,16 +141,11 @@ function Switch({ session, listing, row, summary }: PreviewProps & { readonly su
     if (isBusy.current) return
     isBusy.current = true
     try {
-      const key = toBytes(row.raw)
-      const result = await session.client
-        .txn()
-        .if(op.compare(key, 'mod', '==', revision))
-        .then(op.put(key, String(!isOn), { lease: summary.lease }))
-        .commit()
-      if (result.succeeded) {
-        setWritten({ revision: result.revision, isOn: !isOn })
-        trackChange(session, result.revision, `Set to ${!isOn}`)
-      } else fail(`Not saved: another client changed ${name}. Review it and try again.`)
+      const expected = { revision, value: toBytes(String(isOn)), lease: summary.lease }
+      const write = { key: row.raw, expected, value: String(!isOn) }
+      const result = await writeKey(session, write, `Set to ${!isOn}`)
+      if (result.succeeded) setWritten({ revision: result.revision, isOn: !isOn })
+      else fail(`Not saved: another client changed ${name}. Review it and try again.`)
     } catch (thrown) {
       fail(describeError(thrown))
     }
@@ -159,7 +158,7 @@ function Switch({ session, listing, row, summary }: PreviewProps & { readonly su
       role="switch"
       aria-checked={isOn}
       aria-label={name}
-      disabled={listing.isStale || !mayWrite(session, row.raw)}
+      disabled={listing.isStale || forms === null || !mayWrite(session, row.raw)}
       onClick={toggle}
     >
       {String(isOn)}

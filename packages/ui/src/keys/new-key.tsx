@@ -1,4 +1,5 @@
 /** The form for a new key. */
+import { FormLink, formFor, usePrefixes } from '../config/prefixes.tsx'
 import { Card } from '../parts/layout.tsx'
 import { navigate } from '../router.ts'
 import type { Session } from '../session.ts'
@@ -6,7 +7,7 @@ import { type Draft, useDraft } from './drafts.ts'
 import { Editor } from './editor.tsx'
 import { FormatChoice } from './format-choice.tsx'
 import { Heading } from './heading.tsx'
-import { type Raw, rawOf, shortName, toBytes } from './raw.ts'
+import { folderOf, type Raw, rawOf, shortName } from './raw.ts'
 import { FORMATS } from './value.ts'
 
 export interface NewKeyProps {
@@ -21,6 +22,7 @@ export function NewKey({ session, prefix }: NewKeyProps) {
   const draft = stored ?? BLANK
   const { name = '', as } = draft
   const key = prefix + rawOf(name)
+  const form = formFor(usePrefixes(session, folderOf(prefix)).prefixes ?? [], { key })
   const { hash } = location
   const onDone = (isSaved: boolean) => {
     setDraft(null)
@@ -31,8 +33,9 @@ export function NewKey({ session, prefix }: NewKeyProps) {
   return (
     <>
       <Heading raw={prefix} title="New key" />
+      {form && <FormLink to={form} />}
       <Card>
-        <Editor {...{ session, draft, onDone }} keyBytes={toBytes(key)} onChange={setDraft}>
+        <Editor {...{ session, draft, onDone }} raw={key} onChange={setDraft}>
           <label>
             Key
             <span class="prefixed mono">

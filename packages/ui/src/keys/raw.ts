@@ -26,6 +26,9 @@ export function rawOf(text: string): Raw {
   return toRaw(new TextEncoder().encode(text))
 }
 
+/** Returns a key up to and including its last slash. */
+export const folderOf = (key: Raw): Raw => key.slice(0, key.lastIndexOf('/') + 1)
+
 /** Returns the first key after all keys with this prefix, or null if there is none. */
 export function prefixEnd(prefix: Raw): Raw | null {
   let last = prefix.length - 1

@@ -1,5 +1,5 @@
-/** Maintenance tasks: snapshot, compaction and defragmentation. */
-import { Compact, Defragment, Snapshot } from '@quorate/client/rpc'
+/** Maintenance tasks: snapshot and compaction. */
+import { Compact, Snapshot } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
 import type { ClusterInfo } from '../cluster/poll.ts'
 import { formatBytes } from '../keys/raw.ts'
@@ -31,7 +31,6 @@ export function Maintenance({ session, cluster, onDone }: MaintenanceProps) {
           Compact history
         </button>
       </div>
-      <DefragmentTask session={session} cluster={cluster} onDone={onDone} />
       {isCompacting && (
         <CompactDialog
           session={session}
@@ -41,56 +40,6 @@ export function Maintenance({ session, cluster, onDone }: MaintenanceProps) {
         />
       )}
     </Card>
-  )
-}
-
-/**
- * Defragments one member at a time, so that the others stay available. Skips unreachable members.
- */
-export async function defragment(
-  session: Session,
-  { members }: ClusterInfo,
-  onMember: (name: string) => void = () => {},
-): Promise<void> {
-  for (const { name, status } of members) {
-    if (status === null) continue
-    onMember(name)
-    const client = session.member(name)
-    await client.call(Defragment, {}, { timeout: 60_000 }).finally(() => client.close())
-  }
-}
-
-function DefragmentTask({ session, cluster, onDone }: MaintenanceProps) {
-  const [progress, setProgress] = useState<string | null>(null)
-  const [result, setResult] = useState<string | null>(null)
-  const [error, setError] = useState<string | null>(null)
-  const run = async () => {
-    setError(null)
-    setResult(null)
-    try {
-      await defragment(session, cluster, (name) => setProgress(`Defragmenting ${name}…`))
-      setResult('Done. Compacted data has been removed from all reachable members.')
-      onDone()
-    } catch (thrown) {
-      setError(describeError(thrown))
-    }
-    setProgress(null)
-  }
-  return (
-    <div class="task">
-      <p role="status">
-        <b>Defragment</b>
-        <span class="hint">
-          {progress ??
-            result ??
-            'Members remove compacted data automatically. This waits for each member to finish. Reads and writes continue.'}
-        </span>
-      </p>
-      {error !== null && <Failure>{error}</Failure>}
-      <button type="button" disabled={progress !== null} onClick={run}>
-        Defragment
-      </button>
-    </div>
   )
 }
 

@@ -27,7 +27,7 @@ export function Overview({ session }: { readonly session: Session }) {
       () => {},
     )
   }, [session, isEmpty && cluster?.revision])
-  const [problem] = findProblems(polls)
+  const [problem] = findProblems(polls, session.isRoot)
   const reachable = cluster?.members.filter(({ status }) => status !== null).length
   const isHealthy = cluster?.leader != null && reachable === cluster.members.length
   return (

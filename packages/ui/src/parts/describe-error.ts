@@ -12,7 +12,7 @@ const ADVICE: Readonly<Partial<Record<Reason, string>>> = {
   permissionDenied: 'Permission denied. Ask an administrator for a role that allows this.',
   authFailed: WRONG_PASSWORD,
   noPasswordUser: WRONG_PASSWORD,
-  noSpace: 'The database is full. Compact it and disarm the alarm on the Cluster tab.',
+  noSpace: 'The database is full. An administrator can free space on the Cluster page.',
   compacted: 'This revision has been compacted.',
   leaseNotFound: "This key's lease has expired. Reload the key.",
   unhealthy:
@@ -31,6 +31,8 @@ const ADVICE: Readonly<Partial<Record<Reason, string>>> = {
   rolloutNotRunning: 'Nothing was changed, because this rollout had already ended.',
   tooManyRollouts: 'Too many rollouts are in progress. Wait until one has ended, or apply now.',
   reservedKey: 'Only the cluster writes the keys under .rollout/.',
+  tooManyPasswordChanges: 'You have changed your password too often. Try again later.',
+  upgradeNotFinalized: 'This is not available until an administrator has finalized the upgrade.',
   tooManyRequests: 'The cluster is overloaded. Try again in a moment.',
 }
 

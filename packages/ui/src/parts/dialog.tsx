@@ -1,7 +1,8 @@
-/** A modal dialog that asks for confirmation before an action. */
+/** A modal dialog that asks for confirmation before an action, and names the environment. */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useId, useRef, useState } from 'preact/hooks'
 import { describeError } from './describe-error.ts'
+import { Environment } from './environment.tsx'
 
 export interface ConfirmDialogProps {
   readonly title: string
@@ -45,10 +46,11 @@ export function ConfirmDialog(props: ConfirmDialogProps) {
   return (
     <dialog ref={dialog} aria-labelledby={id} onClose={onClose}>
       <form onSubmit={submit}>
+        <Environment />
         <h2 id={id}>{title}</h2>
         {children}
         {error !== null && <Failure>{error}</Failure>}
-        <footer>
+        <div class="dialog-actions">
           <button type="button" onClick={onClose}>
             Cancel
           </button>
@@ -68,7 +70,7 @@ export function ConfirmDialog(props: ConfirmDialogProps) {
           >
             {action}
           </button>
-        </footer>
+        </div>
       </form>
     </dialog>
   )

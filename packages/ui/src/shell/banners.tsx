@@ -18,8 +18,9 @@ const UPGRADE: Problem = {
 
 const DISCONNECTED: Problem = {
   tone: 'danger',
-  title: "Cannot read the cluster's status",
-  advice: 'You may be offline, or all members may be down. The dashboard keeps retrying.',
+  title: 'Cannot reach Quorate',
+  advice:
+    'Your connection may be slow or offline, or all regions may be down. The dashboard keeps retrying.',
 }
 
 /** Checks for an unfinalized upgrade, and repeats the check only until there is none. */
@@ -46,7 +47,8 @@ function useUpgradeProblems(session: Session): readonly Problem[] {
 export function Banners({ session }: { readonly session: Session }) {
   const { polls, error } = useCluster()
   const upgrade = useUpgradeProblems(session)
-  const problems = error === null ? [...findProblems(polls), ...upgrade] : [DISCONNECTED]
+  const problems =
+    error === null ? [...findProblems(polls, session.isRoot), ...upgrade] : [DISCONNECTED]
   return (
     <>
       {problems.map(({ tone, title, advice }) => (

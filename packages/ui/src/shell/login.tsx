@@ -1,10 +1,18 @@
 import { useState } from 'preact/hooks'
 import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
+import { Environment, useTitle } from '../parts/environment.tsx'
 import { Logo } from '../parts/logo.tsx'
-import { accessUser, clusterName, deploymentName, logIn, resume, type Session } from '../session.ts'
+import { accessUser, logIn, resume, type Session } from '../session.ts'
 
-export function Login({ onSession }: { readonly onSession: (session: Session | null) => void }) {
+interface LoginProps {
+  /** Why the previous session has ended. */
+  readonly notice: string | null
+  readonly onSession: (session: Session | null) => void
+}
+
+export function Login({ notice, onSession }: LoginProps) {
+  useTitle('Log in')
   const [error, setError] = useState<string | null>(null)
   const [isBusy, setBusy] = useState(false)
   const enter = async (opening: Promise<Session | null>) => {
@@ -28,12 +36,13 @@ export function Login({ onSession }: { readonly onSession: (session: Session | n
     <main class="alone">
       <form class="login card" onSubmit={submit}>
         <Logo />
-        <div>
-          <h1>Log in to Quorate</h1>
-          <p class="hint break">
-            Cluster {clusterName} on {deploymentName}
+        <h1>Log in to Quorate</h1>
+        <Environment />
+        {notice !== null && (
+          <p class="note" role="status">
+            {notice}
           </p>
-        </div>
+        )}
         {accessUser !== null && (
           <>
             <button type="button" disabled={isBusy} onClick={() => enter(resume())}>

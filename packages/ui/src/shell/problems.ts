@@ -1,5 +1,5 @@
 /** Derives the problems that the banners report from the recent polls. */
-import type { ClusterInfo } from '../cluster/poll.ts'
+import { type ClusterInfo, KEPT_POLLS } from '../cluster/poll.ts'
 
 export interface Problem {
   readonly tone: 'warning' | 'danger'
@@ -8,16 +8,26 @@ export interface Problem {
   readonly advice: string
 }
 
-/** A member counts as down after it has missed this many polls in a row. */
-const MISSED_POLLS = 2
+const READ_ONLY: Problem = {
+  tone: 'danger',
+  title: 'Saving may fail right now',
+  advice:
+    'Quorate has an outage. Apps keep their last values. If this lasts, tell an administrator.',
+}
 
-export function findProblems(polls: readonly ClusterInfo[]): readonly Problem[] {
-  const { members = [] } = polls.at(-1) ?? {}
-  const recent = polls.slice(-MISSED_POLLS).flatMap((poll) => poll.members)
+/** Only root can repair a cluster, so other users learn only whether they can save. */
+export function findProblems(polls: readonly ClusterInfo[], isRoot: boolean): readonly Problem[] {
+  const problems = diagnose(polls)
+  if (isRoot) return problems
+  return problems.some(({ tone }) => tone === 'danger') ? [READ_ONLY] : []
+}
+
+function diagnose(polls: readonly ClusterInfo[]): readonly Problem[] {
+  const { members = [], hasQuorum } = polls.at(-1) ?? {}
+  const recent = polls.flatMap((poll) => poll.members)
   const down = members.filter(
     ({ id }) =>
-      recent.filter((past) => past.id === id && past.state === 'unreachable').length ===
-      MISSED_POLLS,
+      recent.filter((past) => past.id === id && past.state === 'unreachable').length === KEPT_POLLS,
   )
   const reporting = (text: string) =>
     members.filter(({ status }) => status?.errors.some((error) => error.includes(text)))
@@ -25,17 +35,16 @@ export function findProblems(polls: readonly ClusterInfo[]): readonly Problem[] 
     const names = some.map(({ name, region }) => (region === '' ? name : `${name} (${region})`))
     return `${names.join(', ')} ${some.length === 1 ? 'is' : 'are'}`
   }
-  const voters = (some: typeof members) => some.filter(({ isLearner }) => !isLearner).length
   const problems: Problem[] = []
   const add = (tone: Problem['tone'], title: string, advice: string) =>
     problems.push({ tone, title, advice })
-  if (down.length > 0 && voters(down) * 2 >= voters(members))
+  if (polls.filter((poll) => !poll.hasQuorum).length === KEPT_POLLS)
     add(
       'danger',
-      `No quorum: ${subject(down)} unreachable`,
+      `No quorum: ${down.length > 0 ? `${subject(down)} unreachable` : 'the members cannot reach each other'}`,
       'Writes and linearizable reads fail until a majority of the voters is back. If they are lost for good, follow "Recover from quorum loss" in the operations guide.',
     )
-  else if (down.length > 0)
+  else if (hasQuorum && down.length > 0)
     add(
       'warning',
       `${subject(down)} unreachable`,

@@ -3,6 +3,7 @@ import {
   History,
   KeyRound,
   LayoutDashboard,
+  LockKeyhole,
   LogOut,
   Menu as MenuIcon,
   Server,
@@ -13,18 +14,21 @@ import {
   X,
 } from 'lucide'
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { usePlainKeys } from '../config/prefixes.tsx'
+import { Environment } from '../parts/environment.tsx'
 import { Icon } from '../parts/icon.tsx'
 import { Logo } from '../parts/logo.tsx'
 import { hrefOf, type Route } from '../router.ts'
-import { deploymentName, type Session } from '../session.ts'
+import type { Session } from '../session.ts'
+import { hasOwnPassword, PasswordDialog } from './password.tsx'
 import { Switcher } from './switcher.tsx'
 import { ThemeMenu } from './theme.tsx'
 
 const LINKS = [
   { title: 'Configuration', icon: SlidersHorizontal, to: { page: 'config', prefix: '' } },
-  { title: 'Overview', icon: LayoutDashboard, to: { page: 'overview' } },
-  { title: 'Keys', icon: KeyRound, to: { page: 'keys', prefix: '' } },
   { title: 'Changes', icon: History, to: { page: 'changes', prefix: '' } },
+  { title: 'Keys', icon: KeyRound, to: { page: 'keys', prefix: '' } },
+  { title: 'Overview', icon: LayoutDashboard, to: { page: 'overview' } },
   { title: 'Leases', icon: Timer, to: { page: 'leases' } },
   { title: 'Cluster', icon: Server, to: { page: 'cluster' } },
   { title: 'Access', icon: Users, to: { page: 'access' } },
@@ -40,7 +44,8 @@ export function sectionOf({ page }: Route) {
 export interface SidebarProps {
   readonly session: Session
   readonly route: Route
-  readonly onLogOut: () => void
+  /** The login page shows the notice. */
+  readonly onLogOut: (notice?: string) => void
 }
 
 export function Sidebar({ session, route, onLogOut }: SidebarProps) {
@@ -57,7 +62,16 @@ export function Sidebar({ session, route, onLogOut }: SidebarProps) {
     addEventListener('keydown', onKeyDown)
     return () => removeEventListener('keydown', onKeyDown)
   }, [isOpen])
+  const [isChangingPassword, setChangingPassword] = useState(false)
   const current = sectionOf(route)
+  const hasPlainKeys = usePlainKeys(session)
+  const links = LINKS.filter(
+    ({ to: { page } }) =>
+      session.isRoot ||
+      page === 'config' ||
+      page === 'changes' ||
+      (page === 'keys' && hasPlainKeys),
+  )
   return (
     <header class={isOpen ? 'sidebar open' : 'sidebar'}>
       <div class="sidebar-top">
@@ -65,7 +79,7 @@ export function Sidebar({ session, route, onLogOut }: SidebarProps) {
           <Logo />
           Quorate
         </a>
-        <Switcher session={session} />
+        <Environment />
         <button
           type="button"
           ref={toggle}
@@ -76,15 +90,10 @@ export function Sidebar({ session, route, onLogOut }: SidebarProps) {
         >
           <Icon of={isOpen ? X : MenuIcon} />
         </button>
-        <p class="identity hint break">
-          <strong>{deploymentName}</strong>
-          <span>
-            {session.user === null ? 'No login required' : `Logged in as ${session.user}`}
-          </span>
-        </p>
       </div>
+      <Switcher session={session} />
       <nav aria-label="Main">
-        {LINKS.filter(({ to }) => to.page !== 'operations' || session.isRoot).map((link) => (
+        {links.map((link) => (
           <a
             key={link.title}
             href={hrefOf(link.to)}
@@ -96,14 +105,30 @@ export function Sidebar({ session, route, onLogOut }: SidebarProps) {
         ))}
       </nav>
       <div class="sidebar-bottom">
+        <p class="identity hint break">
+          {session.user === null ? 'No login required' : `Logged in as ${session.user}`}
+        </p>
         <ThemeMenu />
+        {hasOwnPassword(session) && (
+          <button type="button" class="ghost" onClick={() => setChangingPassword(true)}>
+            <Icon of={LockKeyhole} />
+            Change password
+          </button>
+        )}
         {session.user !== null && (
-          <button type="button" class="ghost" onClick={onLogOut}>
+          <button type="button" class="ghost" onClick={() => onLogOut()}>
             <Icon of={LogOut} />
             {session.authorization === undefined ? 'Switch user' : 'Log out'}
           </button>
         )}
       </div>
+      {isChangingPassword && (
+        <PasswordDialog
+          session={session}
+          onChanged={() => onLogOut('Your password has changed. Log in with the new one.')}
+          onClose={() => setChangingPassword(false)}
+        />
+      )}
     </header>
   )
 }

@@ -8,8 +8,8 @@ import { hasReason } from '../reason.ts'
 import { clusterName, deploymentURL, listClusters, type Session } from '../session.ts'
 
 /**
- * Shows the cluster's name, as a menu if the user may list other clusters. Each cluster has its
- * own users, so a password login does not carry over.
+ * A menu of the deployment's clusters, if there are several. Each cluster has its own users, so a
+ * password login does not carry over.
  */
 export function Switcher({ session }: { readonly session: Session }) {
   const [names, setNames] = useState<readonly string[]>([])
@@ -26,18 +26,7 @@ export function Switcher({ session }: { readonly session: Session }) {
     )
   }, [session])
   const choices = [...new Set(['default', clusterName, ...names])]
-  const current = (
-    <>
-      <Icon of={Database} />
-      <span class="cut space">{clusterName}</span>
-    </>
-  )
-  if (choices.length === 1)
-    return (
-      <span class="switcher" title="Cluster">
-        {current}
-      </span>
-    )
+  if (choices.length === 1 || !session.isRoot) return null
   const items = choices.map((name) => ({
     title: name,
     isChecked: name === clusterName,
@@ -46,7 +35,8 @@ export function Switcher({ session }: { readonly session: Session }) {
   }))
   return (
     <Menu label={`Switch cluster: ${clusterName}`} className="switcher" items={items}>
-      {current}
+      <Icon of={Database} />
+      <span class="cut space">{clusterName}</span>
       <Icon of={ChevronsUpDown} />
     </Menu>
   )

@@ -6,10 +6,18 @@ import { SCHEMA_KEY_PREFIX } from '../../../../src/schema/index.ts'
 import { bytes } from '../../../../test/harness/encoding.ts'
 import { exportSchema } from '../../../cli/src/config/export.ts'
 import { defineConfig, op } from '../../../client/src/index.ts'
-import { RoleGrantPermission } from '../../../client/src/rpc.ts'
+import { RoleGrantPermission, StartRollout } from '../../../client/src/rpc.ts'
 import { flagSchema } from '../../../openfeature/src/index.ts'
-import { addUser, deploy } from './deployment.ts'
-import { axeViolations, button, checkLooks, openPage, useBrowser, waitForToast } from './pages.ts'
+import { addUser, deploy, ENVIRONMENT_LABEL } from './deployment.ts'
+import {
+  axeViolations,
+  button,
+  checkLooks,
+  openPage,
+  useBrowser,
+  value,
+  waitForToast,
+} from './pages.ts'
 
 const { url, q } = await deploy()
 
@@ -73,6 +81,8 @@ test('validates as the user types, repairs stored values, and saves all edits at
   await button(page, 'Review and save').click()
   await page.getByRole('dialog').locator('del', { hasText: '10 (default)' }).waitFor()
   await page.getByLabel('Reason').fill('Start the sale')
+  await page.getByRole('dialog').getByText(ENVIRONMENT_LABEL).waitFor()
+  expect(await page.title()).toBe(`🔴 ${ENVIRONMENT_LABEL}: Configuration – Quorate`)
   expect(await axeViolations(page)).toEqual([])
   await button(page, 'Apply now').click()
   await waitForToast(page, 'Saved 7 changes')
@@ -93,13 +103,7 @@ test('validates as the user types, repairs stored values, and saves all edits at
   await button(page, 'Undo the change to shop/banner').click()
   await page.getByText(/^Rejected: invalid value for "shop\/banner"/).waitFor()
   await page.goto(`${url}/ui#/key/shop/discount`)
-  await button(page, 'Edit').click()
-  await page.getByLabel('Value as text').fill('95')
-  await button(page, 'Save').click()
-  await page
-    .getByText(/^Rejected: invalid value for "shop\/discount": expected an integer/)
-    .waitFor()
-  await page.getByRole('link', { name: 'Open its form' }).click()
+  await page.getByRole('link', { name: 'Edit it in its form' }).click()
   await page.getByText('Fix banner before you save.').waitFor()
 })
 
@@ -132,6 +136,96 @@ test('shows a user only the permitted fields, and never overwrites another chang
   await publish('team/', { properties: { added: { type: 'boolean', title: 'A new field' } } })
   await q.put('team/added', 'true')
   await field(auditor, 'A new field').getByRole('switch', { checked: true }).waitFor()
+})
+
+test('lists only the pages that a user needs', async () => {
+  await publish('menu/', { properties })
+  await q.put('menu/plain/key', '')
+  await addUser(q, 'olga', { menu: 'READWRITE' })
+  await addUser(q, 'piet', { menu: 'READ', other: 'READ' })
+  const links = (page: Page) =>
+    page.getByRole('navigation', { name: 'Main' }).getByRole('link').allTextContents()
+  const piet = await openPage(`${url}/ui`, { user: 'piet' })
+  await piet.getByRole('link', { name: 'Keys', exact: true }).waitFor()
+  expect(await links(piet)).toEqual(['Configuration', 'Changes', 'Keys'])
+  const olga = await openPage(`${url}/ui`, { user: 'olga' })
+  await olga.getByRole('link', { name: 'keys in subfolders' }).click()
+  await olga.getByRole('link', { name: 'key', exact: true }).waitFor()
+  expect(await links(olga)).toEqual(['Configuration', 'Changes'])
+})
+
+test('undoes a save, but never a later change or a rollout', async () => {
+  await publish('undo/', { properties })
+  await q.put('undo/discount', '20')
+  await q.put('undo/checkout', '"express"')
+  const before = await valuesOf('undo/')
+  const page = await openPage(`${url}/ui#/config/undo/`, { user: 'app' })
+  const reset = () =>
+    field(page, 'checkout').getByRole('button', { name: 'Reset to default' }).click()
+  await input(page, 'discount').fill('30')
+  await page.getByRole('switch', { name: 'Sale' }).click()
+  await reset()
+  await save(page)
+  await q.put('undo/banner', '"unrelated"')
+  await checkLooks(page, 'notification')
+  await button(page, 'Undo this save').click()
+  await page.locator('.toast', { hasText: /^Undid revision.*Settled\./ }).waitFor()
+  expect(await valuesOf('undo/')).toEqual({ ...before, 'undo/banner': '"unrelated"' })
+
+  const expectRefusal = async (later: () => Promise<unknown>, reason: string) => {
+    await save(page)
+    await later()
+    const values = await valuesOf('undo/')
+    await button(page, 'Undo this save').click()
+    await page.getByText(`Nothing was undone, because ${reason}`).waitFor()
+    expect(await valuesOf('undo/')).toEqual(values)
+  }
+  await input(page, 'discount').fill('40')
+  await input(page, 'banner').fill('mine')
+  await expectRefusal(() => q.put('undo/discount', '40'), 'a value has changed')
+  await reset()
+  await expectRefusal(async () => {
+    await q.put('undo/checkout', '"classic"')
+    await q.delete('undo/checkout')
+  }, 'a value has changed')
+  await input(page, 'discount').fill('50')
+  const changes = [{ field: 'discount', value: bytes('60') }]
+  await expectRefusal(
+    () => q.call(StartRollout, { prefix: bytes('undo/'), changes }),
+    'that could end a rollout',
+  )
+})
+
+test('the Keys page does not change a field that has a form', async () => {
+  await q.put('guard/a/sale', 'false')
+  await q.put('guard/plain', 'false')
+  const page = await openPage(`${url}/ui#/keys/guard/`, { user: 'app' })
+  await page.getByRole('switch', { name: 'guard/a/sale', disabled: false }).waitFor()
+  // The page does not know this schema yet.
+  await publish('guard/a/', { properties })
+  const refusal = 'Nothing was changed, because guard/a/ has a form.'
+  await page.getByRole('switch', { name: 'guard/a/sale' }).click()
+  await waitForToast(page, refusal)
+  await button(page, 'Folder actions').click()
+  await page.getByRole('menuitem', { name: 'Delete folder' }).click()
+  await page.getByLabel('Type the prefix').fill('guard/')
+  await button(page, 'Delete all').click()
+  await page.getByRole('dialog').getByText(refusal).waitFor()
+  await page.reload()
+  await page.getByRole('switch', { name: 'guard/plain', disabled: false }).waitFor()
+  expect(await page.getByRole('switch').count()).toBe(1)
+  expect(await button(page, 'Folder actions').count()).toBe(0)
+  await button(page, 'New key').click()
+  await page.getByPlaceholder('name').fill('a/discount')
+  await page.getByLabel('Value as text').fill('5')
+  await button(page, 'Create').click()
+  await page.getByText(refusal).waitFor()
+  await button(page, 'Cancel').click()
+  await page.goto(`${url}/ui#/key/guard/a/sale`)
+  await value(page, 'false').waitFor()
+  await page.getByRole('link', { name: 'Edit it in its form' }).waitFor()
+  expect(await page.getByRole('button', { name: /^Edit|Key actions/ }).count()).toBe(0)
+  expect(await valuesOf('guard/')).toEqual({ 'guard/a/sale': 'false', 'guard/plain': 'false' })
 })
 
 /** Publishes the fields, and opens their form. */

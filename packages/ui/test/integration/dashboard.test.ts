@@ -14,7 +14,15 @@ import {
   UserList,
 } from '../../../client/src/rpc.ts'
 import type { Route } from '../../src/route.ts'
-import { addUser, createCluster, deploy, OWNER, REPLICA, ROOT_PASSWORD } from './deployment.ts'
+import {
+  addUser,
+  createCluster,
+  deploy,
+  ENVIRONMENT_LABEL,
+  OWNER,
+  REPLICA,
+  ROOT_PASSWORD,
+} from './deployment.ts'
 import {
   axeViolations,
   button,
@@ -69,8 +77,6 @@ test('shows the members, transfers leadership, compacts and saves a snapshot', a
   await expect(q.get('limit', { revision })).rejects.toThrow('has been compacted')
   await page.getByRole('heading', { name: 'Recent admin changes' }).waitFor()
   await page.getByText(`move leader target ${name}`).waitFor()
-  await button(page, 'Defragment').click()
-  await page.getByText('Done. Compacted data has been removed').waitFor()
 
   const [download] = await Promise.all([
     page.waitForEvent('download'),
@@ -87,7 +93,7 @@ test('root switches clusters after a reload, and sees the first step in an empty
   await page.reload()
   await button(page, 'Switch cluster: default').click()
   await page.getByRole('menuitemradio', { name: 'staging' }).click()
-  await page.getByText('Cluster staging').waitFor()
+  await page.getByText(`${ENVIRONMENT_LABEL} / staging`).waitFor()
   await logIn(page, 'root')
   await page.getByText('This cluster has no keys yet').waitFor()
   await page.getByRole('link', { name: 'Create a key' }).click()
@@ -136,10 +142,11 @@ test('shows everyone the NOSPACE alarm, and lets root free space and disarm it',
   await q.call(Alarm, { action: 'ACTIVATE', ...alarm })
   onTestFinished(async () => void (await q.call(Alarm, { action: 'DEACTIVATE', ...alarm })))
   const app = await open('/ui#/cluster', { user: 'app' })
-  await app.getByText('The NOSPACE alarm is raised').waitFor()
+  await app.getByText('Saving may fail right now').waitFor()
   await app.getByText('The database is full').waitFor()
   expect(await button(app, 'Free space and disarm').count()).toBe(0)
   const root = await open('/ui#/cluster', { errors: ['compacted'] })
+  await root.getByText('The NOSPACE alarm is raised').waitFor()
   await button(root, 'Free space and disarm').click()
   await button(root, 'Confirm').click()
   await root.getByRole('dialog').waitFor({ state: 'detached' })
@@ -207,7 +214,7 @@ const PAGES: Record<
   Route['page'],
   readonly [hash: string, check: (visit: Visit) => Promise<void>]
 > = {
-  start: ['', ({ page }) => page.waitForURL('**/ui#/overview')],
+  start: ['', ({ page, isRoot }) => page.waitForURL(isRoot ? '**/ui#/overview' : '**/ui#/keys/')],
   // config.test.ts covers the forms.
   config: ['config/', ({ page }) => shows(page, 'No configuration yet')],
   overview: [
@@ -269,6 +276,7 @@ test.each(VISITORS)(
     for (const [name, [hash, check]] of Object.entries(PAGES)) {
       await page.goto(`${url}/ui#/${hash.replace('$revision', String(revision))}`)
       await check({ page, user, isRoot })
+      await page.getByRole('banner').getByText(ENVIRONMENT_LABEL).waitFor()
       await expect
         .poll(() => page.getByRole('alert').allTextContents(), { message: name })
         .toEqual([])
@@ -328,6 +336,7 @@ test('enables authentication in an open cluster, and shows a user only the reada
   const page = await openPage(`${url}/ui#/access`, { errors: ['userEmpty', 'authFailed'] })
   const dialog = page.getByRole('dialog')
   await button(page, 'Add role').click()
+  expect(await dialog.locator('.environment').textContent()).toMatch(/: local \/ test-/)
   await dialog.getByLabel('Name').fill('reader')
   await dialog.getByLabel('Key prefix').fill('public/')
   await button(page, 'Add').click()
@@ -368,7 +377,7 @@ test('enables authentication in an open cluster, and shows a user only the reada
   await button(page, 'Edit').click()
   for (let i = 0; i < 3; i++)
     await expect.poll(() => page.evaluate('messagesOfKeepalive()')).toBe(1)
-  await page.getByRole('link', { name: 'Access' }).click()
+  await page.goto(`${url}/ui#/access`)
   await page.getByRole('row', { name: 'reader public/… read ann' }).waitFor()
   expect(await page.getByText('root').count()).toBe(0)
   expect(await page.getByRole('button', { name: /^(?:Add|Edit|Delete)/ }).count()).toBe(0)
@@ -379,6 +388,6 @@ test('enables authentication in an open cluster, and shows a user only the reada
   await page.getByLabel('Password').waitFor()
   expect(await page.evaluate('sessionStorage.length')).toBe(0)
   await logIn(page, 'bob', 'bob-password')
-  await page.getByRole('link', { name: 'Keys' }).click()
+  await page.goto(`${url}/ui#/keys/`)
   await page.getByText('You do not have permission to read any keys.').waitFor()
 })

@@ -10,6 +10,10 @@ import * as rpc from '../../../client/src/rpc.ts'
 export const ROOT_PASSWORD = 'the root password'
 /** The headers of an admin call by the deployment's owner. */
 export const OWNER = { authorization: `Basic ${btoa(`root:${ROOT_PASSWORD}`)}` }
+/** It has markup, a character that reverses text, and one that a header cannot hold. */
+const ENVIRONMENT = '<b>prod\u202eé'
+/** How the dashboard shows that name. */
+export const ENVIRONMENT_LABEL = '<B>PROD\\u{202e}É'
 const REPLICA_REGION = 'oc'
 export const REPLICA = replicaName(REPLICA_REGION)
 
@@ -28,7 +32,11 @@ export interface DeployedCluster {
 /** Starts a deployment for the tests of a file. Call it at the top level. */
 export async function deploy(...args: string[]): Promise<DeployedCluster & { runDir: string }> {
   const dir = temporaryDir(afterAll)
-  const env = { QUORATE_ROOT_PASSWORD: ROOT_PASSWORD, QUORATE_REPLICAS: REPLICA_REGION }
+  const env = {
+    QUORATE_ROOT_PASSWORD: ROOT_PASSWORD,
+    QUORATE_REPLICAS: REPLICA_REGION,
+    QUORATE_ENVIRONMENT: ENVIRONMENT,
+  }
   const server = start(['--port', '0', '--data-dir', dir, ...args], { direct: true, env })
   const origin = await waitForUrl(server)
   origins.add(origin)

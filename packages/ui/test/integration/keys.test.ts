@@ -275,6 +275,9 @@ test('toggles a flag in place and keeps its lease', async () => {
   const entry = await q.get('flags/dark')
   expect([entry?.text(), entry?.lease]).toEqual(['true', lease])
   expect(await axeViolations(page)).toEqual([])
+  await button(page, 'Undo this save').click()
+  await page.getByRole('switch', { checked: false }).waitFor()
+  expect((await q.get('flags/dark'))?.lease).toBe(lease)
 })
 
 test('ignores a second click on a switch, and reports only real conflicts', async () => {

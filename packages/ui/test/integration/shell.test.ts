@@ -1,25 +1,18 @@
 /** The dashboard's shell, on a cluster whose members run in processes that a test can kill. */
-import { once } from 'node:events'
-import { request } from 'node:http'
-import { join } from 'node:path'
+import type { Route } from 'playwright-core'
 import { expect, onTestFinished, test } from 'vitest'
 import { parseVitals } from '../../../../src/base/vitals.ts'
 import { SAFE_MODE } from '../../../../src/errors.ts'
 import * as rpc from '../../../client/src/rpc.ts'
-import { addUser, deploy, OWNER, REPLICA } from './deployment.ts'
-import { axeViolations, button, fastForwardUntil, logIn, openPage, useBrowser } from './pages.ts'
+import { addUser, deploy, ENVIRONMENT_LABEL, OWNER, passwordOf, REPLICA } from './deployment.ts'
+import { killMember } from './faults.ts'
+import { axeViolations, button, checkLooks, logIn, openPage, useBrowser } from './pages.ts'
 
 const MEMBERS = ['m1', 'm2', 'm3', REPLICA]
 const { url, q, runDir } = await deploy('--separate')
 await q.put('flags/dark', 'true', { message: 'Launch dark mode' })
 
 useBrowser()
-
-async function killMember(name: string): Promise<void> {
-  const call = request({ socketPath: join(runDir, 'faults.sock'), method: 'POST' })
-  const [response] = await once(call.end(`k ${name}`), 'response')
-  expect(response.resume().statusCode).toBe(200)
-}
 
 test('lets the cluster fall asleep, and does not wake it', async () => {
   const readVitals = () =>
@@ -93,26 +86,80 @@ test('shows banners for safe mode and the CORRUPT alarm', async () => {
   expect(await axeViolations(page)).toEqual([])
 })
 
-test('reports lost members to a user without roles, and reloads without a quorum', async () => {
-  await addUser(q, 'ann')
-  const page = await openPage(`${url}/ui`, {
+test('does not mistake a slow connection for lost members', async () => {
+  /** The requests that the connection has not delivered yet. */
+  const slow: Route[] = []
+  const page = await openPage(`${url}/ui#/cluster`, {
     clock: true,
-    user: null,
-    errors: ['userEmpty', 'noLeader'],
+    prepare: (page) =>
+      page.route('**/members/*/v3/maintenance/status', (route) => slow.push(route)),
   })
-  await button(page, 'Log in').waitFor()
-  expect(await axeViolations(page)).toEqual([])
-  await logIn(page, 'ann')
-  await page.getByText('Healthy').waitFor()
-  expect(await page.getByRole('link', { name: 'Operations' }).count()).toBe(0)
-  const showsBanner = (text: string) => fastForwardUntil(page.getByText(text), 5000)
-  await killMember('m1')
-  await showsBanner('m1 (wnam) is unreachable')
-  await killMember('m2')
-  await showsBanner('No quorum: m1 (wnam), m2 (weur) are unreachable')
-  await page.reload()
-  await page.getByRole('navigation').waitFor()
-  await showsBanner('No quorum: m1 (wnam), m2 (weur) are unreachable')
-  await killMember('m3')
-  await showsBanner("Cannot read the cluster's status")
+  // Each status takes 10 s on the page's clock, which is longer than any timeout for a member.
+  for (let poll = 0; poll < 3; poll++) {
+    await expect.poll(() => slow.length, { timeout: 90_000 }).toBe(MEMBERS.length)
+    await page.clock.fastForward(10_000)
+    await Promise.all(slow.splice(0).map((route) => route.continue()))
+  }
+  await page.getByText('3 of 3').waitFor()
+  expect(await page.getByRole('alert').allTextContents()).toEqual([])
+
+  await page.route('**/members/*/v3/maintenance/status', (route) => route.abort())
+  await Promise.all(slow.splice(0).map((route) => route.abort()))
+  await page.getByText('Cannot reach Quorate').waitFor()
+  expect(await page.getByText(/No quorum|unreachable/).count()).toBe(0)
+})
+
+test('asks for a quorum before it reports that there is none', async () => {
+  const json = { message: 'made up' }
+  const page = await openPage(`${url}/ui#/cluster`, {
+    prepare: (page) =>
+      page.route(/m[12]\/v3\/maintenance\/status/, (route) => route.fulfill({ status: 503, json })),
+  })
+  await page.getByText('are unreachable. The cluster still has a quorum.').waitFor()
+  expect(await page.getByText('No quorum').count()).toBe(0)
+})
+
+test('lets a user change their own password', async () => {
+  await addUser(q, 'bob')
+  const page = await openPage(`${url}/ui`, { user: 'bob', errors: ['authFailed'] })
+  await button(page, 'Change password').click()
+  await page.getByLabel('Current password').fill('wrong')
+  await page.getByLabel('New password').fill('a new one')
+  await button(page, 'Change').click()
+  await page.getByText('The two new passwords are different.').waitFor()
+  await page.getByLabel('Repeat it').fill('a new one')
+  await button(page, 'Change').click()
+  await page.getByText('The current password is incorrect.').waitFor()
+  await checkLooks(page, 'password')
+  await page.getByLabel('Current password').fill(passwordOf('bob'))
+  await button(page, 'Change').click()
+  await page.getByText('Your password has changed.').waitFor()
+  await logIn(page, 'bob', 'a new one')
+  await page.getByText('Logged in as bob').waitFor()
+})
+
+test('advises only root to recover a lost quorum, and reloads without one', async () => {
+  await addUser(q, 'ann')
+  const errors = ['userEmpty', 'noLeader'] as const
+  const root = await openPage(`${url}/ui#/cluster`, { errors })
+  const ann = await openPage(`${url}/ui`, { user: null, errors })
+  await button(ann, 'Log in').waitFor()
+  expect(await axeViolations(ann)).toEqual([])
+  await logIn(ann, 'ann')
+  await ann.getByText('Logged in as ann').waitFor()
+  await killMember(runDir, 'm1')
+  await root.getByText('m1 (wnam) is unreachable').waitFor()
+  expect(await ann.locator('.banner').count()).toBe(0)
+  await killMember(runDir, 'm2')
+  await root.getByText('No quorum: m1 (wnam), m2 (weur) are unreachable').waitFor()
+  await root.getByText('Recover from quorum loss').waitFor()
+  await ann.reload()
+  await ann.getByText('Saving may fail right now').waitFor()
+  expect(await ann.locator('.banner').textContent()).not.toMatch(/recover|quorum/i)
+  await killMember(runDir, 'm3')
+  await ann.reload()
+  await button(ann, 'Try again').waitFor()
+  await ann.getByText(ENVIRONMENT_LABEL).waitFor()
+  await expect.poll(() => ann.title()).toBe(`🔴 ${ENVIRONMENT_LABEL}: Unavailable – Quorate`)
+  await root.getByText('Cannot reach Quorate').waitFor()
 })
