@@ -100,7 +100,7 @@ test.each<[string, ConfigField]>([
 })
 
 test.each<[string, ConfigField]>([
-  ['this version of zod cannot export JSON Schema', z3.boolean()],
+  ["define the fields with import * as z from 'zod/v4'", z3.boolean()],
   ['@valibot/to-json-schema is not installed', v.boolean()],
 ])('a field is unchecked if %s', async (reason, field) => {
   const { warnings, schema } = await exported(field, '/quorate.config.ts')

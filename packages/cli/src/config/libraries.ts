@@ -28,6 +28,8 @@ const AFTER_TIDYING = ['format', 'minLength']
 const TRANSFORM = 'a transform'
 const REFINEMENT = 'a refinement'
 const FLAGS = 'a pattern with flags'
+const ZOD_3 =
+  "Zod 3 cannot export JSON Schema. With zod 3.25 or later, define the fields with import * as z from 'zod/v4'"
 
 /** Returns a function that converts the schema. Rejects with the reason if there is none. */
 export async function converterOf(
@@ -44,6 +46,7 @@ export async function converterOf(
     const { toJsonSchema } = await load('@valibot/to-json-schema')
     return () => toJsonSchema(schema, { target, typeMode: 'input', ...libraryOptions })
   }
+  if (vendor === 'zod' && !('_zod' in schema)) throw new Error(ZOD_3)
   if (!('_zod' in schema)) throw new Error(`this version of ${vendor} cannot export JSON Schema`)
   const { toJSONSchema } = await load('zod/v4/core')
   return () => toJSONSchema(schema, { target, io: 'input', ...libraryOptions })

@@ -62,7 +62,8 @@ function installIn(project: string): string {
   const built = build()
   const modules = join(project, 'node_modules')
   const cli = join(modules, 'quorate/packages/cli')
-  for (const name of ['bin', 'dist']) cpSync(join(built, name), join(cli, name), { recursive: true })
+  for (const name of ['bin', 'dist'])
+    cpSync(join(built, name), join(cli, name), { recursive: true })
   cpSync(join(root, 'package.json'), join(modules, 'quorate/package.json'))
   symlinkSync(join(root, 'node_modules/workerd'), join(modules, 'workerd'))
   return cli

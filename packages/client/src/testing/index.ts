@@ -272,7 +272,8 @@ function urlRunner(server: string, cluster: string): RunCommand {
 function bindingRunner(binding: Binding): RunCommand {
   const { testing } = binding as unknown as { testing(command: object): Promise<CommandResponse> }
   return async (command) => {
-    const response = await testing(command).catch((cause: unknown) => {
+    // Miniflare's proxy returns a thenable, which has no `catch`.
+    const response = await Promise.resolve(testing(command)).catch((cause: unknown) => {
       if (!/does not implement/.test(String(cause))) throw cause
       throw new TypeError(
         'this binding does not point to testWorker(). Set its service to that Worker and its entrypoint to QuorateBinding',

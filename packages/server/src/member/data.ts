@@ -1,7 +1,12 @@
 /** The data directory of a self-hosted member, and the record of its first start. */
 import { open, rename } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { hasDatabase, ONE_MEMBER_FORMAT, readBootstrapFile, writeBootstrapFile } from '../runtime/data-dir.ts'
+import {
+  hasDatabase,
+  ONE_MEMBER_FORMAT,
+  readBootstrapFile,
+  writeBootstrapFile,
+} from '../runtime/data-dir.ts'
 import { FlagError } from './flags.ts'
 import type { InitialMember } from './urls.ts'
 
