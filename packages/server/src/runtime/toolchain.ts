@@ -56,7 +56,7 @@ export function projectWorkerd(dir: string): string {
   return folder === undefined ? ownWorkerd() : binaryIn(folder)
 }
 
-/** Returns the path of the workerd binary that is installed next to Quorate, locally or globally. */
+/** Returns the path of the workerd binary that is installed next to Quorate, perhaps globally. */
 export function ownWorkerd(): string {
   const folder =
     findTool('workerd', here) ?? findTool('workerd', findTool('wrangler', here) ?? here)
