@@ -148,6 +148,7 @@ import { sveltekit } from '@sveltejs/kit/vite'
 export default { plugins: [sveltekit({ adapter: adapter() })] }`,
           'src/routes/+page.server.js': `import { text } from '../../lib/text.js'
 export const load = () => ({ text })`,
+          'src/routes/fragile/+page.server.js': '',
           'src/routes/+page.svelte': '<script>let { data } = $props()</script>{data.text}',
           'lib/text.js': "import { env } from 'cloudflare:workers'\nexport const text = typeof env",
         },
