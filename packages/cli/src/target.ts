@@ -16,12 +16,21 @@ import {
 import { usageError } from './ranges.ts'
 
 /** These commands connect to no cluster. */
-const OFFLINE = /^(create|dev|fault|init|etcd|logout|completion|snapshot status)$/
+const OFFLINE = [
+  'create',
+  'dev',
+  'fault',
+  'init',
+  'etcd',
+  'logout',
+  'completion',
+  'snapshot status',
+]
 /** These commands choose their target themselves. */
-const SELF_TARGETED = /^(login|deploy|doctor|verify|config publish)$/
+const SELF_TARGETED = ['login', 'deploy', 'doctor', 'verify', 'config publish']
 /** These commands only read. Every other command names its target, so a new one cannot forget. */
 const READ_ONLY =
-  /^(watch|ls|tail|export|settle|version|doctor|endpoint \w+|snapshot save|config (pull|diff|rollout)|(\S+ )?(get|list|status|history|timetolive))$/
+  /^(watch|ls|tail|export|settle|version|doctor|endpoint \w+|snapshot (save|status)|config (pull|diff|rollout)|(\S+ )?(get|list|status|history|timetolive))$/
 
 /** Runs before every command. */
 export async function beforeCommand(command: Command): Promise<void> {
@@ -30,9 +39,9 @@ export async function beforeCommand(command: Command): Promise<void> {
   // A user takes precedence over an API key, unless only the key is a flag.
   if (isFlag('apiKey') && !isFlag('user')) program.setOptionValue('user', undefined)
   const path = pathOf(command)
-  if (OFFLINE.test(path)) return
+  if (OFFLINE.includes(path)) return
   await discover(program)
-  if (!SELF_TARGETED.test(path)) await useTarget(command)
+  if (!SELF_TARGETED.includes(path)) await useTarget(command)
 }
 
 function pathOf(command: Command): string {

@@ -34,7 +34,6 @@ exec '${process.execPath}' '${join(root, 'packages/cli/bin/quorate.js')}' "$@"
 const NPX = `exec < /dev/null
 npx() { "$@"; }
 npm() {
-  if [ $1 = install ]; then return; fi
   quorate config publish -- sh -c 'echo "App deployed to $CLOUDFLARE_ENV"' "\${@:3}"
 }
 `
@@ -87,7 +86,7 @@ test('a change goes from a pull request to production, as the restricted users',
   const writeValues = (values: object) =>
     writeFileSync(join(cwd, 'shop.json'), JSON.stringify({ checkout: true, ...values }))
 
-  const [, init = '', ...rest] = setUp.split('\n')
+  const [init = '', ...rest] = setUp.split('\n')
   await sh(`${init} --service --yes`)
   for (const { name, account, password, url, q } of both) {
     const lines = rest.filter((line) => line.endsWith(name))
