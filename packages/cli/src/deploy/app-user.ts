@@ -17,7 +17,7 @@ const PERMISSIONS = [
   { permType: 'WRITE', key: SCHEMAS_END, range_end: ALL },
 ] as const
 
-/** Creates the user and that of its previews, if they are missing. Returns a note for the output. */
+/** Creates the user and that of its previews, if missing. Returns a note for the output. */
 export async function setUpAppUser(client: Client, user: string): Promise<string> {
   const preview = previewUser(user)
   const note = (await createUser(client, user, PERMISSIONS))

@@ -75,7 +75,7 @@ export function toolConfig({ dir }: App, tool: string): string | undefined {
     .find((text) => text !== undefined)
 }
 
-/** Returns the command that runs the app's deploy script. `environment` is empty for the top level. */
+/** Returns the command that deploys the app. `environment` is empty for the top level. */
 export function deployCommand(app: App, environment: string): string {
   const run = `${app.manager} run deploy`
   if (environment === '') return run

@@ -3,7 +3,7 @@ import { ENTRYPOINT } from './binding.ts'
 import type { Config } from './config.ts'
 import { environmentOf, NOT_INHERITED } from './environment.ts'
 
-/** Returns a text such as `DB (d1_databases), MODE (vars)`, which is empty if nothing is missing. */
+/** Returns a text such as `DB (d1_databases), MODE (vars)`. It is empty if nothing is missing. */
 export function describeUninherited(config: Config, environment: string): string {
   const { data } = environmentOf(config, environment)
   // An environment may provide the same name through another kind of binding.
