@@ -1,7 +1,6 @@
 /** Deploys a cluster that requires authentication, or updates an existing deployment. */
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import { QuorateError } from '@quorate/client'
 import type { Cluster } from '@quorate/client/internal'
 import type { Command } from 'commander'
 import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
@@ -25,6 +24,7 @@ import {
   KEEP_WARM,
   keepWarmVariables,
 } from '../deploy/keep-warm.ts'
+import { type DeployResult, formatResult, type Plan, setupError } from '../deploy/plan.ts'
 import { deployReplicas, expectedReplicas } from '../deploy/replicas.ts'
 import {
   createWorker,
@@ -37,18 +37,15 @@ import {
   type Worker,
   withWorker,
 } from '../deploy/worker.ts'
-import { CommandError, EXIT } from '../errors.ts'
+import { CommandError } from '../errors.ts'
 import { environmentFlag, type Globals, globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
-import { deployCommand, readApp } from '../init/app.ts'
-import { type Login, readLogin, saveLogin } from '../logins.ts'
-import { shellWord } from '../output/shell.ts'
+import { readLogin, saveLogin } from '../logins.ts'
 import { show, write } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
 import { jurisdictionOption, placementEnv, printWarnings, warnAboutRegions } from '../placement.ts'
 import { APP_USER, DEFAULT_SERVICE, previewUser, serviceEntry } from '../project/binding.ts'
 import {
-  type Deployment,
   defaultWorker,
   findDeployment,
   isProduction,
@@ -68,42 +65,6 @@ interface DeployOptions {
   readonly name?: string
   readonly appUser?: string | true
   readonly dryRun?: boolean
-}
-
-/** The parsed command line. A field is undefined if its flag was not passed. */
-interface Plan {
-  readonly globals: Globals
-  readonly name: string
-  readonly deployment: Deployment
-  /** The environment's saved login, if it is for this Worker. */
-  readonly login: Login | undefined
-  /** Whether this is the Worker that `--env` should reach, so that its login may be saved. */
-  readonly isEnvironmentWorker: boolean
-  /** The app's Wrangler environment. Empty for the top level. */
-  readonly environment: string
-  /** The `account_id` of that environment. A service binding works only within one account. */
-  readonly account: string | undefined
-  readonly isProduction: boolean
-  readonly cluster: string
-  readonly keepWarm: string | undefined
-  readonly regions: readonly string[] | undefined
-  readonly replicas: readonly string[] | undefined
-  readonly jurisdiction: string | undefined
-  readonly password: string | undefined
-  /** The address of an existing deployment. */
-  readonly url: string | undefined
-  readonly binding: ReturnType<typeof serviceEntry>
-  /** Whether to create the binding's user even if the cluster already exists. */
-  readonly wantsUser: boolean
-}
-
-interface DeployResult {
-  readonly url: string | undefined
-  /** The root password, if this run set it. */
-  readonly password?: string | undefined
-  /** Whether the environment has a saved login for this Worker. */
-  readonly isSaved: boolean
-  readonly notes: readonly string[]
 }
 
 const ENVIRONMENT = 'QUORATE_ENVIRONMENT'
@@ -471,56 +432,4 @@ async function checkExistingCluster(
     throw new CommandError(
       `the jurisdiction of cluster ${cluster} is ${jurisdiction} and cannot be changed`,
     )
-}
-
-/**
- * Creates the error for a setup step that failed after the upload. If the password was generated,
- * the error includes it.
- */
-function setupError(error: unknown, plan: Plan, url = '<url>', password?: string): unknown {
-  if (!(error instanceof CommandError || error instanceof QuorateError)) return error
-  const retryCommand = [
-    `quorate --endpoints ${url} --cluster-name ${plan.cluster}`,
-    `--password=${plan.password === undefined ? password : '<password>'} deploy --name ${plan.name}`,
-    ...(plan.environment ? [`--env ${shellWord(plan.environment)}`] : []),
-    ...(plan.regions ? [`--regions ${plan.regions}`] : []),
-    ...(plan.replicas ? [`--replicas ${plan.replicas.join() || 'none'}`] : []),
-    ...(plan.jurisdiction ? [`--jurisdiction ${plan.jurisdiction}`] : []),
-    ...(plan.wantsUser ? [`--app-user ${plan.binding.props.user}`] : []),
-  ]
-  return new CommandError(
-    `The Worker is deployed, but its setup failed: ${error.message}`,
-    EXIT.error,
-    `To finish it, run: ${retryCommand.join(' ')}`,
-  )
-}
-
-function formatResult(plan: Plan, { url, password, isSaved, notes }: DeployResult): string {
-  const { name, environment, cluster, binding, deployment } = plan
-  const target = `--env ${deployment.key.env}`
-  const envFlag = environment && ` --env ${environment}`
-  const isBoundCluster = cluster === (deployment.cluster ?? DEFAULT_CLUSTER)
-  const clusterFlag = isBoundCluster ? '' : ` --cluster-name ${cluster}`
-  const login = `quorate login ${url === undefined ? '<url>' : shellWord(url)} ${target}${clusterFlag}`
-  const init = `quorate init --service ${name}${envFlag} --app-user ${binding.props.user}${clusterFlag}`
-  const steps = [
-    ...(deployment.service === name ? [] : [['Bind your app', init]]),
-    ...(isSaved ? [] : [['Log in', login]]),
-    ['Deploy your app', deployCommand(readApp(deployment.key.folder ?? '.'), environment)],
-    ['Add a colleague', `quorate user allow <name> <prefix> ${target}`],
-    ['Test Quorate', `quorate verify ${target}`],
-  ]
-  const lines = [
-    `The Worker ${name} is deployed${url === undefined ? '.' : ` at ${url}`}`,
-    ...notes,
-    ...(password === undefined
-      ? []
-      : [
-          `\n${isSaved ? `The login is saved for ${target}. ` : ''}Keep the root password. It is not shown again:`,
-          `  ${password}`,
-        ]),
-    '\nNext steps:',
-    ...steps.map(([title, command]) => `  ${`${title}:`.padEnd(17)}${command}`),
-  ]
-  return `\n${lines.join('\n')}\n`
 }
