@@ -3,6 +3,7 @@ import { type Client, SettleError, type SettleProgress, type SettleResult } from
 import type { ResponseHeader } from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { CommandError, EXIT } from './errors.ts'
+import { suggest } from './output/shell.ts'
 import { warn } from './output/terminal.ts'
 
 export interface SettleOption {
@@ -24,7 +25,7 @@ export async function settleIfRequested(
     warn((await settleWithProgress(client, header?.revision ?? 0n)).summary)
   } catch (error) {
     if (!(error instanceof SettleError)) throw error
-    const advice = `The write is committed. To wait again, run "quorate settle ${error.revision}".`
+    const advice = `The write is committed. To wait again, run "${suggest(`settle ${error.revision}`)}".`
     throw new CommandError(error.message, EXIT.error, advice)
   }
 }

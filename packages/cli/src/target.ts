@@ -5,6 +5,7 @@ import { baseUrl, endpointUrls, fetchFor } from './connect.ts'
 import { CommandError, EXIT } from './errors.ts'
 import { discover, environmentFlag, globalsOf } from './globals.ts'
 import { type Login, readLogin } from './logins.ts'
+import { setTargetFlags } from './output/shell.ts'
 import { warn } from './output/terminal.ts'
 import {
   type Deployment,
@@ -69,6 +70,10 @@ export async function useTarget(command: Command, deployment?: Deployment): Prom
     ? await useDeployment(program, named, flag !== undefined)
     : useLocal(program, name)
   const globals = globalsOf(command)
+  const env = named?.key.env ?? flag
+  const isClusterFlag = program.getOptionValueSource('clusterName') === 'cli'
+  const clusterFlags = isClusterFlag ? ['--cluster-name', String(globals.clusterName)] : []
+  setTargetFlags(env ? ['--env', env, ...clusterFlags] : [])
   // Even a read names an environment that a variable has chosen or redirected.
   const isImplicit = named && (flag === undefined || globals.savedLogin === undefined)
   if (READ_ONLY.test(pathOf(command)) && !isImplicit) return

@@ -6,6 +6,7 @@ import { beforeEach, describe, expect, test, vi } from 'vitest'
 import { leafCommands } from '../scripts/docs.ts'
 import { allLogins, loginPath } from '../src/logins.ts'
 import { programWith } from '../src/program.ts'
+import { howToContinue } from '../src/rollout/follow.ts'
 import { beforeCommand } from '../src/target.ts'
 import { quorate, serve } from './run.ts'
 
@@ -182,6 +183,14 @@ test.each([
   setVariables({ QUORATE_API_KEY: 'key', QUORATE_ENDPOINTS: url, ...variables })
   expect((await run(`get a${flags}`)).code).toBe(0)
   expect(requests.at(-1)?.authorization).toBe(expected)
+})
+
+test('a suggested command has the same target as the one that ran', async () => {
+  await logIn((await server()).url, 'prod')
+  await run('get a --env prod --cluster-name eu')
+  expect(howToContinue('shop/')).toMatch(/config abort shop\/ --env prod --cluster-name eu$/)
+  await run(`get a --endpoints ${(await server()).url}`)
+  expect(howToContinue('shop/')).toMatch(/config abort shop\/$/)
 })
 
 test('a corrupt login is reported without its contents', async () => {

@@ -16,6 +16,7 @@ import { example } from '../help.ts'
 import { formatFields } from '../output/fields.ts'
 import { toGoStruct } from '../output/json.ts'
 import { callAndReply, reply } from '../output/message.ts'
+import { suggest } from '../output/shell.ts'
 import { hasReason } from '../reason.ts'
 
 export function register(program: Command): void {
@@ -67,7 +68,7 @@ async function checkIsOpen(command: Command): Promise<void> {
   throw new CommandError(
     'the deployment has a root password, so this cluster now rejects every request',
     undefined,
-    `To enable authentication again, run: quorate --user root clusters create ${globalsOf(command).clusterName ?? 'default'}`,
+    `To enable authentication again, run: ${suggest(`--user root clusters create ${globalsOf(command).clusterName ?? 'default'}`)}`,
   )
 }
 

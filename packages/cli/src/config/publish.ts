@@ -15,6 +15,7 @@ import {
 } from '../../../../src/schema/index.ts'
 import { connect } from '../connect.ts'
 import { CommandError, EXIT, fileError } from '../errors.ts'
+import { suggest } from '../output/shell.ts'
 import { show } from '../output/show.ts'
 import { printable, warn } from '../output/terminal.ts'
 import { parseKeyRange, usageError } from '../ranges.ts'
@@ -210,7 +211,7 @@ async function checkStored(config: StoredConfig, local: Rules['local']): Promise
     ),
     ...retired.map(
       (name) =>
-        `${prefix}${name} is stored, but no longer declared. When no app reads it, run: quorate config set ${prefix} --reset ${name}`,
+        `${prefix}${name} is stored, but no longer declared. When no app reads it, run: ${suggest(`config set ${prefix} --reset ${name}`)}`,
     ),
   ]
 }

@@ -6,7 +6,7 @@ import { type Client, op, QuorateError } from '@quorate/client'
 import type { ConfigWriteOptions } from '@quorate/client/internal'
 import type { Input, KeyValue } from '@quorate/client/rpc'
 import { CommandError, EXIT } from '../errors.ts'
-import { shellWord } from '../output/shell.ts'
+import { shellWord, suggest } from '../output/shell.ts'
 import { hashOf, type Patch, parseValue } from './stored.ts'
 
 const PUSH_KEY_PREFIX = '_quorate/pushes/'
@@ -27,7 +27,7 @@ export async function readPushRecord(client: Client, prefix: string): Promise<Pu
     throw new CommandError(
       `Nothing was written, because you may not read ${key}, which records the last push.`,
       EXIT.error,
-      `As root, run this, with "read" if the role only compares:\n  quorate role grant-permission ROLE readwrite ${shellWord(key)}`,
+      `As root, run this, with "read" if the role only compares:\n  ${suggest(`role grant-permission ROLE readwrite ${shellWord(key)}`)}`,
     )
   })
   const { version, hashes } = Object(parseValue(entry?.value))

@@ -10,6 +10,7 @@ import { clientTo, endpointUrls, fetchFor } from '../connect.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import type { Globals } from '../globals.ts'
 import type { ListedApiKey } from '../output/api-keys.ts'
+import { suggest } from '../output/shell.ts'
 import { runWrangler } from '../project/wrangler.ts'
 import type { Worker } from './worker.ts'
 
@@ -47,7 +48,7 @@ export async function checkWorker(worker: Worker, globals: Globals): Promise<voi
     throw new CommandError(
       `${url} does not run this release of Quorate. No password was changed`,
       EXIT.error,
-      'Run "quorate deploy" first.',
+      `Run "${suggest('deploy')}" first.`,
     )
   const marker = randomUUID()
   await runWrangler(worker, ['secret', 'put', MARKER, '--name', name], { input: marker })

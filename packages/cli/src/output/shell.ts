@@ -5,6 +5,18 @@ export function shellWord(text: string): string {
   return /^[\w./:@%+,-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`
 }
 
+/** The flags that selected this run's environment. */
+let targetFlags: readonly string[] = []
+
+export function setTargetFlags(flags: readonly string[]): void {
+  targetFlags = flags
+}
+
+/** Returns a command to suggest. Without this run's `--env`, it would act on the local cluster. */
+export function suggest(args: string): string {
+  return ['quorate', args, ...targetFlags.map(shellWord)].join(' ')
+}
+
 /** Returns the words of the program's command line, for a shell. It leaves out secrets. */
 export function retype(program: Command | null | undefined): string[] {
   const rawArgs: readonly string[] = Object(program).rawArgs

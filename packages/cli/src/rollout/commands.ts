@@ -4,7 +4,7 @@ import type { Command } from 'commander'
 import { checkPrefix } from '../config/stored.ts'
 import { connect } from '../connect.ts'
 import { CommandError, EXIT } from '../errors.ts'
-import { retype, shellWord } from '../output/shell.ts'
+import { retype, shellWord, suggest } from '../output/shell.ts'
 import { show } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
 import { interruptSignal } from '../signals.ts'
@@ -92,7 +92,7 @@ export async function abort(prefix: string, { message }: { message?: string }, c
     throw new CommandError(
       'Nothing was aborted, because the rollout had already been promoted.',
       EXIT.alreadyPromoted,
-      `To undo it and all later changes, run: quorate config rollback ${shellWord(prefix)} --to ${result.revision - 1n}`,
+      `To undo it and all later changes, run: ${suggest(`config rollback ${shellWord(prefix)} --to ${result.revision - 1n}`)}`,
     )
 }
 

@@ -1,6 +1,6 @@
 /** Puts rollouts and rejected values into words. All of their text comes from the cluster. */
 import type { GetRolloutResponse, Rollout, RolloutGroup } from '@quorate/client/rpc'
-import { shellWord } from '../output/shell.ts'
+import { shellWord, suggest } from '../output/shell.ts'
 import { printable } from '../output/terminal.ts'
 
 /** Returns a phrase such as `the rollout of sale=true by ann ("Try it")`. */
@@ -52,7 +52,7 @@ export function formatNotes(prefix: string, status: GetRolloutResponse): string 
   const { rollout } = status
   const running =
     rollout?.state === 'RUNNING'
-      ? `Note: ${nameOf(rollout)} is running, at ${rollout.percent}%. See: quorate config rollout ${shellWord(prefix)}\n`
+      ? `Note: ${nameOf(rollout)} is running, at ${rollout.percent}%. See: ${suggest(`config rollout ${shellWord(prefix)}`)}\n`
       : ''
   return running + formatRejections(prefix, status)
 }

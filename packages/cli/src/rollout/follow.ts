@@ -6,7 +6,7 @@ import type { Command } from 'commander'
 import { CommandError, EXIT } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { toGoJson } from '../output/json.ts'
-import { shellWord } from '../output/shell.ts'
+import { shellWord, suggest } from '../output/shell.ts'
 import { write } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
 import { hasReason } from '../reason.ts'
@@ -33,7 +33,7 @@ export function printJson(command: Command, value: object): void {
 
 export function howToContinue(prefix: string): string {
   const word = shellWord(prefix)
-  return `To follow it, run: quorate config rollout ${word} --follow\nTo abort it, run:  quorate config abort ${word}`
+  return `To follow it, run: ${suggest(`config rollout ${word} --follow`)}\nTo abort it, run:  ${suggest(`config abort ${word}`)}`
 }
 
 /** `signal` only stops the following. */
@@ -114,7 +114,7 @@ export async function confirmEnd(
 export async function settleEnd(client: Client, revision: bigint, signal?: AbortSignal) {
   await settleWithProgress(client, revision, signal).catch((error) => {
     if (!(error instanceof SettleError)) throw error
-    const advice = `Some readers may not have the result yet. To wait again, run "quorate settle ${revision}".`
+    const advice = `Some readers may not have the result yet. To wait again, run "${suggest(`settle ${revision}`)}".`
     throw new CommandError(error.message, EXIT.notSettled, advice)
   })
 }

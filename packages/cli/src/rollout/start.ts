@@ -6,7 +6,7 @@ import { DEFAULTS, SIGNALS } from '../../../../src/rollout/index.ts'
 import { ConcurrentChange, type Patch, type StoredConfig } from '../config/stored.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { parseDuration } from '../globals.ts'
-import { shellWord } from '../output/shell.ts'
+import { shellWord, suggest } from '../output/shell.ts'
 import { warn } from '../output/terminal.ts'
 import { usageError } from '../ranges.ts'
 import { hasReason } from '../reason.ts'
@@ -101,7 +101,7 @@ export async function rollOut(
     if (hasReason(error, 'rolloutConflict')) throw new ConcurrentChange()
     if (!(error instanceof QuorateError && error.outcome === 'unknown'))
       return explainUnsupported(error)
-    const advice = `To find out, run: quorate config rollout ${shellWord(prefix)}`
+    const advice = `To find out, run: ${suggest(`config rollout ${shellWord(prefix)}`)}`
     const text = `the rollout may or may not have started: ${error.message}`
     throw new CommandError(text, EXIT.rolloutUnknown, advice)
   })

@@ -15,7 +15,7 @@ import {
   type RolloutResult,
 } from '../../../../src/rollout/index.ts'
 import { CommandError, EXIT } from '../errors.ts'
-import { shellWord } from '../output/shell.ts'
+import { shellWord, suggest } from '../output/shell.ts'
 import { hasReason } from '../reason.ts'
 
 /** How many earlier results of a prefix are searched. */
@@ -49,7 +49,7 @@ export function readStatus(client: Client, prefix: string): Promise<GetRolloutRe
 /** Rethrows an error, and explains it if the server lacks the call. */
 export function explainUnsupported(error: unknown): never {
   if (!isUnsupported(error)) throw error
-  const advice = 'Upgrade it with "quorate deploy".'
+  const advice = `Upgrade it with "${suggest('deploy')}".`
   throw new CommandError('this server cannot run rollouts', EXIT.error, advice)
 }
 
@@ -75,7 +75,7 @@ export async function findRollout(client: Client, prefix: string, id: RolloutId)
   throw new CommandError(
     'the rollout is no longer running, and has left no result. A restore from a backup has that effect.',
     EXIT.rolloutUnknown,
-    `To see the stored values, run: quorate config get ${shellWord(prefix)}`,
+    `To see the stored values, run: ${suggest(`config get ${shellWord(prefix)}`)}`,
   )
 }
 
