@@ -138,7 +138,7 @@ test('an export and a rollback skip leased keys, and report it', async () => {
   const rollback = ['rollback', 'a/', '--prefix', '--to', empty]
   const skipped = 'Skipped 1 key with a lease:\n  a/lock\n'
   // The changes are indented too, so they must not follow the list of skipped keys.
-  expect((await run(...rollback, '--dry-run')).out).toContain(`-on\n${skipped}Dry run`)
+  expect((await run(...rollback, '--dry-run')).out).toContain(`on → (none)\n${skipped}Dry run`)
   expect(JSON.parse((await run(...rollback, '-y', '-w', 'json')).out)).toMatchObject({
     changed: true,
     skipped: [base64('a/lock')],

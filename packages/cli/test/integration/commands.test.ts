@@ -195,6 +195,6 @@ test('--settle reports the member that it waits for, and succeeds without it', a
   const { out, err, code } = await run(['--endpoints', proxy.url, 'put', 'gate', 'on', '--settle'])
   expect([out, code]).toEqual(['OK\n', 0])
   expect(err).toMatch(
-    /^Not confirmed by m2\. Waiting up to \d+ s.*\nsettled revision \d+, without confirmation from m2\n$/,
+    /^Target: .*\nNot confirmed by m2\. Waiting up to \d+ s.*\nsettled revision \d+, without confirmation from m2\n$/,
   )
 })

@@ -87,7 +87,7 @@ test('a change goes from a pull request to production, as the restricted users',
     writeFileSync(join(cwd, 'shop.json'), JSON.stringify({ checkout: true, ...values }))
 
   const [init = '', ...rest] = setUp.split('\n')
-  await sh(`${init} --service --yes`)
+  await sh(`${init} --yes`)
   for (const { name, account, password, url, q } of both) {
     const lines = rest.filter((line) => line.endsWith(name))
     const script = lines.join('\n').replace(/user allow .*/, '$& --no-interactive <<< secret')

@@ -42,7 +42,7 @@ test('imports, lists, diffs and exports keys', async () => {
 
 test('history shows escaped messages, and rollback undoes the changes', async () => {
   const first = await quorate(['put', 'undo/a', '1', '-w', 'json'])
-  const to = String(JSON.parse(first).header.revision)
+  const to = String(JSON.parse(first.split('\n')[0] ?? '').header.revision)
   await quorate(['txn', '-m', 'risky\x1b[2J\nchange'], '\nput undo/a 2\nput undo/b 3\n\n\n')
   const rollback = ['rollback', 'undo/', '--prefix', '--to', to]
   const preview = await quorate([...rollback, '--dry-run'])
@@ -79,7 +79,7 @@ test('tail prints changes as they happen, with control characters escaped', asyn
 })
 
 test('put --ttl attaches the key to a new lease, which it revokes if the put fails', async () => {
-  expect(await quorate(['put', 'invite', 'pending', '--ttl', '3600'])).toBe('OK\n')
+  expect(await quorate(['put', 'invite', 'pending', '--ttl', '3600'])).toBe(`OK\nTarget: ${url}\n`)
   expect(await quorate(['put', 'missing', '--ignore-value', '--ttl', '60'])).toContain('not found')
   const [count, id = ''] = (await quorate(['lease', 'list'])).split('\n')
   expect(count).toBe('found 1 leases')
