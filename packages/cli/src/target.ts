@@ -76,7 +76,7 @@ export async function useTarget(command: Command, deployment?: Deployment): Prom
   setTargetFlags(env ? ['--env', env, ...clusterFlags] : [])
   // Even a read names an environment that a variable has chosen or redirected.
   const isImplicit = named && (flag === undefined || globals.savedLogin === undefined)
-  if (READ_ONLY.test(pathOf(command)) && !isImplicit) return
+  if ((READ_ONLY.test(pathOf(command)) || command.opts().list) && !isImplicit) return
   const cluster = globals.clusterName === undefined ? '' : `, cluster ${globals.clusterName}`
   const address = endpointUrls(globals).map(withoutCredentials).join(', ') + cluster
   warn(`Target: ${title ? `${title} (${address})` : address}\n`)
