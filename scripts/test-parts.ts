@@ -40,6 +40,7 @@ export const PARTS = {
   bugs: counted(/^(found|MISSED|stale) /, ...SIM, '--bugs'),
   chaos: counted(/round \d+/, 'test/chaos/main.ts'),
   'chaos:strict': counted(/round \d+/, 'test/chaos/main.ts', '--strict'),
+  week: counted(/^week \d+: /, '--conditions=@quorate/source', 'test/week/main.ts'),
   upgrade: counted(/^ok /, 'test/release/upgrade.ts'),
   conformance: counted(/^== /, 'test/conformance/main.ts'),
   etcd: counted(/^== |^building /, 'scripts/test-etcd.ts'),

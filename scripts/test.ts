@@ -48,7 +48,11 @@ function suites(seed: string, reports: string): Record<SuiteName, readonly Stage
     // Tests that use real processes spend much of their time waiting, so several run at once. The
     // simulator runs alongside them at a low priority.
     extended: [
-      [[withRounds(5, vitest('unit'))], [...slowChecks, part('site'), part('build:etcd')]],
+      [
+        [withRounds(5, vitest('unit'))],
+        [...slowChecks, part('site'), part('build:etcd')],
+        [seeded('week')],
+      ],
       [
         [vitest('integration')],
         [
@@ -66,6 +70,7 @@ function suites(seed: string, reports: string): Record<SuiteName, readonly Stage
       [[part('build:etcd'), vitest('unit'), vitest('smoke'), vitest('integration')]],
       [[sim(10_000, ...jobs), part('bugs', ...jobs)]],
       [[seeded('chaos', '--faults', '1000'), seeded('chaos:strict', '--faults', '200')]],
+      [[seeded('week', '--minutes', '60')]],
       [[seeded('upgrade'), seeded('etcd'), part('conformance')]],
     ],
   }

@@ -1,0 +1,217 @@
+/** What happens in a week. The events of a track run in random order, and the tracks overlap. */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import * as rpc from '@quorate/client/rpc'
+import { rollOutFields } from '../../packages/ui/src/config/save.ts'
+import type { Prng } from '../harness/prng.ts'
+import type { Version } from './app.ts'
+import { MEMBERS } from './deployment.ts'
+import { TRIAL_PERCENT } from './judge.ts'
+import { answer, attack, TYPOS } from './mistakes.ts'
+import type { Week } from './week.ts'
+
+export type Event = (week: Week, prng: Prng) => Promise<void>
+
+interface Track {
+  /** The longest pause before an event, in milliseconds. */
+  readonly pauseMs: number
+  readonly events: Readonly<Record<string, Event>>
+}
+
+export const TRACKS: readonly Track[] = [
+  { pauseMs: 15_000, events: { 'kill switch': killSwitch, 'push from CI': pushFromCi } },
+  { pauseMs: 3000, events: { 'good rollout': goodRollout, 'bad rollout': badRollout } },
+  { pauseMs: 12_000, events: { 'stalled member': stall, outage, overload, restart } },
+  {
+    pauseMs: 4000,
+    events: { ...TYPOS, 'app rollback': rollBackApp, 'hostile user': attack, compaction },
+  },
+]
+
+const prefix = Buffer.from('shop/')
+/** The documented bound on the time that a write takes to settle, in milliseconds. */
+const MAX_SETTLE_MS = 40_000
+/** How long a good rollout runs before Ann loses patience and promotes it, in milliseconds. */
+const PROMOTE_AFTER_MS = 60_000
+/** Mallory may change the banner, and a rollout may be running. */
+const PUSH = 'config push shop/ git.json --yes --settle --keep-rollout --overwrite banner'
+
+/** Publishes the schema and pushes the first values, which differ from the app's fallback. */
+export async function firstRelease(week: Week): Promise<void> {
+  await week.succeed('ci', 'config publish')
+  const { checkout, discount, currency } = week.file
+  const onSettled = week.intend({ checkout, discount, currency })
+  await week.until('the first push', async () => (await push(week)).code === 0)
+  onSettled()
+}
+
+/** After a compaction, new isolates cannot find the value that an accepted typo has replaced. */
+export async function weekend(week: Week): Promise<void> {
+  await compaction(week)
+  await week.untilJudged(true)
+}
+
+function push(week: Week) {
+  writeFileSync(join(week.deployment.dir, week.app.version, 'git.json'), JSON.stringify(week.file))
+  return week.quorate('ci', PUSH)
+}
+
+async function pushFromCi(week: Week, prng: Prng): Promise<void> {
+  week.file.discount = prng.between(31, 90)
+  const onSettled = week.intend({ discount: week.file.discount })
+  await week.until('a push', async () => (await push(week)).code === 0)
+  onSettled()
+}
+
+/** Ann turns the checkout off. CI then pushes the file, in which it is still on. */
+async function killSwitch(week: Week): Promise<void> {
+  const set = async (checkout: boolean) => {
+    const onSettled = week.intend({ checkout })
+    await week.succeed('ann', `config set shop/ checkout=${checkout} --settle`)
+    onSettled()
+  }
+  await set(false)
+  await week.until('a stale push', async () => {
+    const { code, output } = await push(week)
+    return code === 0 || output.includes('shop/checkout')
+  })
+  await week.untilJudged(false)
+  await set(true)
+}
+
+/** A busy machine can make the cluster abort it, which is no harm to a visitor. */
+async function goodRollout(week: Week, prng: Prng): Promise<void> {
+  week.intend({ currency: 'EUR' })
+  const id = await startRollout(week, prng, 'EUR', 50, 1)
+  const start = week.now()
+  const { state, revision } = await untilEnded(week, id, async () => {
+    if (week.now() - start > PROMOTE_AFTER_MS) await week.quorate('ann', 'config promote shop/')
+  })
+  if (state === 'PROMOTED') week.file.currency = 'EUR'
+  const onSettled = week.intend({ currency: week.file.currency })
+  await settle(week, revision)
+  onSettled()
+}
+
+/** The schema accepts this currency, but the page throws. Only the cluster ends the rollout. */
+async function badRollout(week: Week, prng: Prng): Promise<void> {
+  const trial = { start: week.now(), end: Number.POSITIVE_INFINITY }
+  week.history.trials.push(trial)
+  const id = await startRollout(week, prng, 'EURO', TRIAL_PERCENT, 300)
+  const { revision } = await untilEnded(week, id)
+  trial.end = week.now() + MAX_SETTLE_MS
+  await settle(week, revision)
+  trial.end = Math.min(trial.end, week.now())
+  week.log('settled: the end of the bad rollout')
+  if (!week.history.visits.some(({ result }) => typeof result === 'string'))
+    throw new Error('never happened: a failure in the trial')
+}
+
+/** Starts a rollout with one stage, from the CLI or the dashboard. Returns its ID. */
+async function startRollout(week: Week, prng: Prng, value: string, percent: number, bake: number) {
+  const { ann } = week.deployment.clients
+  const fromDashboard = async () => {
+    week.log(`dashboard: roll out currency=${value}`)
+    const revision = (await ann.get('shop/currency'))?.revision ?? 0n
+    const fields = [{ name: 'currency', text: JSON.stringify(value), revision }]
+    await rollOutFields(ann, prefix, fields, { stages: [percent], bake_seconds: bake })
+  }
+  const flags = `--rollout --stages ${percent} --bake ${bake}s --detach`
+  const fromCli = () => week.quorate('ann', `config set shop/ currency=${value} ${flags}`)
+  const start = prng.pick([fromDashboard, fromCli])
+  const earlier = (await getRollout(week))?.id
+  return week.until('the start of a rollout', async () => {
+    // An attempt that fails may still have started it.
+    await start().catch((error) => week.log(`dashboard: ${error}`))
+    const id = (await getRollout(week))?.id
+    return id === earlier ? undefined : id
+  })
+}
+
+async function getRollout(week: Week): Promise<rpc.Rollout | undefined> {
+  const get = () => week.deployment.clients.ann.call(rpc.GetRollout, { prefix })
+  return (await retry(week, 'a rollout status', get)).rollout
+}
+
+async function untilEnded(week: Week, id: bigint, whileRunning?: () => Promise<void>) {
+  const ended = await week.until(`the end of rollout ${id}`, async () => {
+    await week.sleep(1000)
+    const rollout = await getRollout(week)
+    if (rollout?.state !== 'RUNNING') return rollout
+    await whileRunning?.()
+    return undefined
+  })
+  week.log(`rollout ${ended.state} at ${ended.percent}%: ${ended.reason}`)
+  return ended
+}
+
+function settle(week: Week, revision: bigint) {
+  return retry(week, 'settling', () => week.deployment.clients.ann.settle(revision))
+}
+
+function retry<T extends object>(week: Week, what: string, call: () => Promise<T>): Promise<T> {
+  return week.until(what, () => call().catch((error) => void week.log(`${what}: ${error}`)))
+}
+
+/** Deploys version 2, stores values that only it accepts, and goes back to version 1. */
+async function rollBackApp(week: Week, prng: Prng): Promise<void> {
+  const deploy = async (version: Version) => {
+    week.app = { version, deploys: week.app.deploys + 1 }
+    week.log(`deployed ${version}`)
+    await week.sleep(prng.between(2000, 6000))
+  }
+  await week.succeed('ci', 'config publish', { version: 'v2' })
+  await deploy('v2')
+  await week.succeed('ann', `config set shop/ motto=Fresh banner=${'Sale'.repeat(15)}`)
+  await deploy('v1')
+  // The old schema cannot be published while a stored value breaks it.
+  await week.succeed('ann', 'config set shop/ --reset banner')
+  await week.succeed('ci', 'config publish')
+}
+
+async function compaction(week: Week): Promise<void> {
+  const { root } = week.deployment.clients
+  const compact = async () => root.compact((await root.put('compaction', '')).revision)
+  await week.until('a compaction', async () => (await answer(week, compact)) === 'accepted')
+  week.log('compacted')
+}
+
+/** Injects a fault of strict mode, and ends it after `hold`. */
+async function fault(week: Week, command: string, hold: () => Promise<unknown>): Promise<void> {
+  week.log(`fault: ${command}`)
+  await week.deployment.inject(command)
+  await hold()
+  await week.deployment.inject('r')
+  week.log(`recovered from: ${command}`)
+}
+
+/** Pauses or cuts off one member, at least until a visit has been judged without it. */
+function stall(week: Week, prng: Prng): Promise<void> {
+  // The app's edge prefers the first member.
+  const command = `${prng.pick(['p', 'p', 'c'])} ${prng.pick(['m1', ...MEMBERS])}`
+  return fault(week, command, async () => {
+    // A long stall makes writes settle without the member.
+    await week.sleep(prng.chance(0.3) ? MAX_SETTLE_MS : prng.between(6000, 12_000))
+    const start = week.now()
+    await week.until('a healthy visit while a member is stalled', () =>
+      week.history.visits.some((visit) => visit.start > start && week.history.isHealthy(visit)),
+    )
+  })
+}
+
+/** It outlasts the client's timeout of 15 seconds, also for an isolate that starts in it. */
+function outage(week: Week, prng: Prng): Promise<void> {
+  const members = prng.chance(0.7) ? MEMBERS : prng.shuffle(MEMBERS).slice(1)
+  const command = `${prng.pick(['k', 'p'])} ${members.join(' ')}`
+  return fault(week, command, () => week.sleep(prng.between(20_000, 24_000)))
+}
+
+function overload(week: Week, prng: Prng): Promise<void> {
+  const command = prng.pick(['o all', 's all requestsPerSecond=3'])
+  return fault(week, command, () => week.sleep(prng.between(6000, 10_000)))
+}
+
+/** Resets all members, as a deploy of Quorate does. */
+function restart(week: Week): Promise<void> {
+  return fault(week, 'd all', async () => {})
+}
