@@ -32,7 +32,9 @@ if (values.help || !/^\d+$/.test(values.seed) || !(Number(values.minutes) >= 0))
 
 const cleanUps: (() => Promise<void>)[] = []
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
-  process.once(signal, () => void cleanUp().finally(() => process.exit(1)))
+  process.once(signal, () => process.exit(1))
+// Miniflare also exits on a signal. Each step kills its processes before its first await.
+process.once('exit', () => void Promise.all(cleanUps.map((step) => step())))
 
 const results: boolean[] = []
 do results.push(await runWeek(BigInt(values.seed) + BigInt(results.length)))
@@ -41,10 +43,6 @@ const failed = results.filter((hasPassed) => !hasPassed).length
 console.log(`${results.length - failed} passed, ${failed} failed`)
 // Calls of a week that has failed may still be retrying.
 process.exit(failed > 0 ? 1 : 0)
-
-async function cleanUp(): Promise<void> {
-  for (const step of cleanUps.splice(0).reverse()) await step()
-}
 
 /** Runs one week in a new deployment, and reports whether it has passed. */
 async function runWeek(seed: bigint): Promise<boolean> {
@@ -58,7 +56,7 @@ async function runWeek(seed: bigint): Promise<boolean> {
     ended.abort()
     return report(week, seed, error)
   } finally {
-    await cleanUp()
+    for (const step of cleanUps.splice(0).reverse()) await step()
   }
 }
 

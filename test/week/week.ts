@@ -7,6 +7,7 @@ import { type Change, History, VISITORS } from './judge.ts'
 /** How long an event may wait for one thing. It is generous, because the machine may be busy. */
 const PATIENCE_MS = 300_000
 const POLL_MS = 500
+const MIN_JUDGED = 100
 
 interface Line {
   readonly at: number
@@ -64,7 +65,7 @@ export class Week {
     const start = this.now()
     await this.until(`healthy visits with checkout=${checkout}`, () => {
       const visitors = this.history.judged(checkout, start).map(({ visitor }) => visitor)
-      return new Set(visitors).size === VISITORS.length
+      return visitors.length >= MIN_JUDGED && new Set(visitors).size === VISITORS.length
     })
   }
 
