@@ -5,13 +5,21 @@ import { MEMBERS } from './deployment.ts'
 import { type Span, USERS, type Visitor } from './judge.ts'
 import type { Week } from './week.ts'
 
-/** The isolates of each kind, and the bounds of the time between two visits to one, in ms. */
-const TRAFFIC: Record<Visitor, { isolates: number; gap: readonly [number, number] }> = {
-  busy: { isolates: 2, gap: [20, 180] },
+interface Traffic {
+  readonly isolates: number
+  /** How many visitors each isolate has at a time. */
+  readonly visitors: number
+  /** The bounds of the pause after a response, in milliseconds. */
+  readonly gap: readonly [number, number]
+}
+
+/** Visitors wait for their responses, so that a slow machine does not fall behind for good. */
+const TRAFFIC: Record<Visitor, Traffic> = {
+  busy: { isolates: 2, visitors: 4, gap: [50, 750] },
   // The copy of such an isolate has expired at every visit.
-  quiet: { isolates: 4, gap: [6000, 24_000] },
+  quiet: { isolates: 4, visitors: 1, gap: [6000, 24_000] },
   // Each visit starts another isolate.
-  new: { isolates: 1, gap: [1000, 5000] },
+  new: { isolates: 1, visitors: 1, gap: [1000, 5000] },
 }
 const VISIT_TIMEOUT_MS = 60_000
 const PROBE_INTERVAL_MS = 300
@@ -23,13 +31,13 @@ const IN_TIME_MS = 1500
 
 /** Runs until the week ends, and then rejects. */
 export function keepVisiting(week: Week, seed: bigint): Promise<unknown> {
-  const loops = Object.entries(TRAFFIC).flatMap(([kind, { isolates, gap }]) =>
-    Array.from({ length: isolates }, async (_, i) => {
+  const loops = Object.entries(TRAFFIC).flatMap(([kind, { isolates, visitors, gap }]) =>
+    Array.from({ length: isolates * visitors }, async (_, i) => {
       const prng = new Prng(seed, `${kind} ${i}`)
       for (let n = 0; ; n++) {
         const { version, deploys } = week.app
-        const isolate = `${version}/${kind}-${kind === 'new' ? n : `${deploys}.${i}`}`
-        void visit(week, kind as Visitor, isolate, prng.int(USERS))
+        const isolate = `${version}/${kind}-${kind === 'new' ? n : `${deploys}.${i % isolates}`}`
+        await visit(week, kind as Visitor, isolate, prng.int(USERS))
         await week.sleep(prng.between(...gap))
       }
     }),
