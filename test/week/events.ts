@@ -199,11 +199,16 @@ function stall(week: Week, prng: Prng): Promise<void> {
   })
 }
 
-/** It outlasts the client's timeout of 15 seconds, also for an isolate that starts in it. */
+/** Kills or pauses all members. One returns first, and serves without a quorum. */
 function outage(week: Week, prng: Prng): Promise<void> {
-  const members = prng.chance(0.7) ? MEMBERS : prng.shuffle(MEMBERS).slice(1)
-  const command = `${prng.pick(['k', 'p'])} ${members.join(' ')}`
-  return fault(week, command, () => week.sleep(prng.between(20_000, 24_000)))
+  return fault(week, `${prng.pick(['k', 'p'])} all`, async () => {
+    // This outlasts the client's timeout of 15 seconds, also for an isolate that starts meanwhile.
+    await week.sleep(prng.between(21_000, 24_000))
+    const first = prng.pick(MEMBERS)
+    await week.deployment.inject(`r ${first}`)
+    week.log(`recovered: ${first}`)
+    await week.sleep(prng.between(2000, 8000))
+  })
 }
 
 function overload(week: Week, prng: Prng): Promise<void> {
