@@ -4,7 +4,7 @@ import { isLoopback } from '../../../src/worker/http/loopback.ts'
 import { baseUrl, endpointUrls, fetchFor } from './connect.ts'
 import { CommandError, EXIT } from './errors.ts'
 import { discover, environmentFlag, globalsOf } from './globals.ts'
-import { type Login, readLogin } from './logins.ts'
+import { allLogins, type Login, loginPath, readLogin } from './logins.ts'
 import { setTargetFlags } from './output/shell.ts'
 import { warn } from './output/terminal.ts'
 import {
@@ -178,16 +178,21 @@ function conflict(program: Command, url: string, target: string): CommandError {
 }
 
 function noLogin({ key, isEmbedded, isKnown }: Deployment, source: string | undefined) {
-  const { env, folder } = key
+  const { env, folder, app } = key
+  // A Git worktree or a moved folder. The file may hold the only copy of the password.
+  const copies = allLogins().filter((login) => app && login.app === app && login.env === env)
   const create = isEmbedded
     ? 'If the app has never been deployed, run "wrangler deploy" by itself, and set a root password.'
     : `If it has never been deployed, run: quorate deploy --env ${env}`
   const advice = [
+    ...copies.map(
+      (login) => `${login.folder} has one. Run the command there, or see ${loginPath(login)}`,
+    ),
     `To log in, run: quorate login <url> --env ${env}`,
     isKnown ? create : `The Wrangler file has no environment "${env}".`,
     source === 'env' && isKnown
       ? 'QUORATE_ENDPOINTS replaces a login only with QUORATE_API_KEY, and without QUORATE_USER.'
-      : `For the local cluster, use --env ${LOCAL}.`,
+      : `For the local cluster, use --env ${LOCAL}. In CI, set QUORATE_ENDPOINTS and QUORATE_API_KEY.`,
   ]
   return new CommandError(
     `there is no saved login for ${env} ${folder ? `in ${folder}` : 'outside a project'}`,

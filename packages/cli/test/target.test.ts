@@ -2,7 +2,8 @@
 import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { beforeEach, describe, expect, test, vi } from 'vitest'
+import { Readable } from 'node:stream'
+import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { leafCommands } from '../scripts/docs.ts'
 import { allLogins, loginPath } from '../src/logins.ts'
 import { programWith } from '../src/program.ts'
@@ -96,6 +97,16 @@ test('a login belongs to one project, including its subfolders', async () => {
     expect(await run('put a 1 --env production')).toEqual(failure('no saved login'))
   }
   expect([first.puts().length, second.puts().length]).toEqual([1, 1])
+})
+
+test('in a copy of a project, the error names the login of the original', async () => {
+  enterProject('one')
+  await logIn((await server()).url, 'production')
+  const key = { env: 'production', folder: process.cwd(), app: 'app' }
+  enterProject('two')
+  expect(await run('put a 1 --env production')).toEqual(
+    failure(`${key.folder} has one. Run the command there, or see ${loginPath(key)}`),
+  )
 })
 
 test('a login stops working when the environment binds to another Worker', async () => {
@@ -193,6 +204,22 @@ test('a suggested command has the same target as the one that ran', async () => 
   expect(howToContinue('shop/')).toMatch(/config abort shop\/$/)
 })
 
+test('a user who changes their own password keeps a working login', async () => {
+  const { url } = await server()
+  await run(`login ${url} --env prod --user ann --password old`)
+  const stdin = vi.spyOn(process, 'stdin', 'get')
+  onTestFinished(() => stdin.mockRestore())
+  const passwd = async (line: string) => {
+    stdin.mockReturnValue(Readable.from([Buffer.from('new\n')]) as never)
+    expect((await run(`user passwd ${line} --no-interactive`)).code).toBe(0)
+  }
+  await passwd('bob --env prod')
+  await passwd('ann --env prod --cluster-name other')
+  expect(allLogins()).toMatchObject([{ password: 'old' }])
+  await passwd('ann --env prod')
+  expect(allLogins()).toMatchObject([{ password: 'new' }])
+})
+
 test('a corrupt login is reported without its contents', async () => {
   write(loginPath({ env: 'prod' }), '{"password":hunter22')
   const { err } = await run('get a --env prod')
@@ -225,7 +252,7 @@ describe('config publish with a command', { tags: 'slow' }, () => {
   async function release(flags: string, own = '') {
     write('schema.json', { type: 'object', properties: {} })
     fs.rmSync('ran', { force: true })
-    const words = ['sh', '-c', 'printf %s "$CLOUDFLARE_ENV" > ran; exit 7', 'sh']
+    const words = ['sh', '-c', 'printf %s "$CLOUDFLARE_ENV" > ran; exit 7', 'wrangler']
     const before = `config publish shop/ schema.json ${own}`.trim().split(' ')
     const result = await quorate([...before, '--', ...words, ...flags.split(' ')])
     return { ...result, ran: fs.existsSync('ran') && fs.readFileSync('ran', 'utf8') }
@@ -237,14 +264,50 @@ describe('config publish with a command', { tags: 'slow' }, () => {
     ['-e=staging --dry-run=false', 'no saved login for staging'],
     ['--env stagin', 'has no environment "stagin"'],
     ['--env local', 'must be a deployment'],
+    ['--e staging', 'no saved login for staging'],
+    ['-estaging', 'cannot tell which deployment'],
+    ['-c staging.toml', 'cannot tell which deployment'],
+    ['--config=staging.toml', 'cannot tell which deployment'],
+    ['--cwd other', 'cannot tell which deployment'],
+    ['--name other', 'cannot tell which deployment'],
+    ['--env-file .env.staging', 'cannot tell which deployment'],
+    ['-- --dry-run', 'would ignore --dry-run'],
   ])('with "%s", it fails before the command runs', async (flags, message) => {
     enterProject('app')
     expect(await release(flags)).toEqual({ ...failure(message), ran: false })
   })
 
+  test.each([
+    [{ npm_config_env: 'staging' }, '', 'npm has kept --env'],
+    [{ npm_config_env: 'true' }, 'staging', 'npm has kept --env'],
+    [{ npm_config_dry_run: 'true' }, '', 'npm has kept --dry-run'],
+    [{ npm_config_env: 'staging' }, '--env staging', 'no saved login for staging'],
+  ])('with %j from npm and "%s", it does not deploy', async (variables, flags, message) => {
+    enterProject('app')
+    setVariables(variables)
+    expect(await release(flags)).toEqual({ ...failure(message), ran: false })
+  })
+
+  test.each(['production', 'staging'])(
+    'in an app without environments, it does not deploy the Worker app-%s',
+    async (name) => {
+      enterProject('app', { name: 'app', ...bound('q') })
+      const expected = failure(`has no environment "${name}", so Wrangler`)
+      expect(await release(`--env ${name}`)).toEqual({ ...expected, ran: false })
+    },
+  )
+
+  test('if the cluster is down, it says how to deploy the same environment', async () => {
+    enterProject('app')
+    const own = '--env staging --endpoints 127.0.0.1:1 --command-timeout 1ms'
+    const { err, ran } = await release('-c other.toml', own)
+    expect(err).toContain('without publishing, run: CLOUDFLARE_ENV=staging npx sh -c')
+    expect(ran).toBe(false)
+  })
+
   test('a dry run needs no login, and has the exit code of the command', async () => {
     enterProject('app')
-    expect(await release('--dry-run', '--env staging')).toMatchObject({ code: 7, ran: 'staging' })
+    expect(await release('--dryRun', '--env staging')).toMatchObject({ code: 7, ran: 'staging' })
     enterProject('plain', bound('q'))
     write('.env', 'CLOUDFLARE_ENV=staging')
     expect(await release('--dry-run', '--env production')).toMatchObject({ code: 7, ran: '' })
@@ -255,6 +318,10 @@ describe('config publish with a command', { tags: 'slow' }, () => {
     write('.wrangler/deploy/config.json', { configPath: '../../dist/wrangler.json' })
     write('dist/wrangler.json', { targetEnvironment: 'staging' })
     expect(await release('')).toEqual({ ...failure('was built for staging'), ran: false })
+    expect(await release('', '--env production')).toEqual({
+      ...failure('was built for staging'),
+      ran: false,
+    })
     write('dist/wrangler.json', {})
     expect(await release('--env staging')).toEqual({ ...failure('for the top level'), ran: false })
   })

@@ -21,6 +21,7 @@ import { CommandError } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { readAll } from '../input.ts'
+import { saveLogin } from '../logins.ts'
 import { callAndReply, reply } from '../output/message.ts'
 import { show, write } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
@@ -205,6 +206,14 @@ async function proofOfOwnership(command: Command, name: string) {
   return roles.includes('root') ? {} : { quorate_current_password: password ?? '' }
 }
 
+/** Root's login keeps the deployment's password, which stays valid and which the admin API needs. */
+function updateLogin(command: Command, name: string, password: string): void {
+  const { savedLogin } = globalsOf(command)
+  const isOtherCluster = command.parent?.parent?.getOptionValueSource('clusterName') === 'cli'
+  if (savedLogin?.user === name && name !== 'root' && !isOtherCluster)
+    saveLogin({ ...savedLogin, password })
+}
+
 function passwd(user: Command): void {
   const command = user
     .command('passwd')
@@ -215,6 +224,7 @@ function passwd(user: Command): void {
       const password = await newPassword(name, interactive)
       const request = { name, password, ...(await proofOfOwnership(command, name)) }
       await callAndReply(command, UserChangePassword, request, 'Password updated\n')
+      updateLogin(command, name, password)
     })
   example(command, 'quorate user passwd ann')
 }

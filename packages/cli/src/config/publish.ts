@@ -65,7 +65,15 @@ export async function publish(
   if (release?.isDryRun) {
     for (const source of sources) checkedSchema(source)
     warn('The definitions are valid. Nothing was published, because this is a dry run.\n')
-  } else await publishAll(command, sources, { ...options, seedsNew: release !== undefined })
+  } else
+    await publishAll(command, sources, { ...options, seedsNew: release !== undefined }).catch(
+      (error) => {
+        // An outage of the cluster must not keep a fix from reaching the app.
+        if (release && error instanceof QuorateError)
+          warn(`The app was not deployed. To deploy without publishing, run: ${release.byItself}\n`)
+        throw error
+      },
+    )
   if (release && !options.dryRun) process.exitCode = await release.run()
 }
 

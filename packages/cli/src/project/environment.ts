@@ -24,7 +24,7 @@ export const NOT_INHERITED = `agent_memory ai ai_search ai_search_namespaces ana
 export function environmentsIn(words: readonly string[]): string[] {
   return words.flatMap(
     (word, i) =>
-      (/^(--env|-e)$/.test(word) ? words[i + 1] : /^(?:--env|-e)=(.*)/.exec(word)?.[1]) ?? [],
+      (/^(--env|--?e)$/.test(word) ? words[i + 1] : /^(?:--env|--?e)=(.*)/.exec(word)?.[1]) ?? [],
   )
 }
 
