@@ -206,7 +206,7 @@ async function proofOfOwnership(command: Command, name: string) {
   return roles.includes('root') ? {} : { quorate_current_password: password ?? '' }
 }
 
-/** Root's login keeps the deployment's password, which stays valid and which the admin API needs. */
+/** Root's login keeps the deployment's password, which stays valid. The admin API needs it. */
 function updateLogin(command: Command, name: string, password: string): void {
   const { savedLogin } = globalsOf(command)
   const isOtherCluster = command.parent?.parent?.getOptionValueSource('clusterName') === 'cli'
