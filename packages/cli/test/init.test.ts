@@ -376,6 +376,30 @@ test.each([
   expect(/Run: (.*)/.exec(printed())?.[1]).toBe(advice)
 })
 
+test.each([
+  ['"rootDir": "./src",', 'quorate.config.ts is outside ./src.'],
+  ['"rootDir": "./",', undefined],
+  ['// "rootDir": "./src",', undefined],
+])('with %s in tsconfig.json, the note is: %s', async (option, note) => {
+  createProject({ ...manifest({}), 'tsconfig.json': `{ "compilerOptions": {\n${option}\n} }` })
+  await init('--yes')
+  expect(/Set rootDir .* because (.*)/.exec(printed())?.[1]).toBe(note)
+})
+
+test('names a test pool that is too old', async () => {
+  const pool = 'node_modules/@cloudflare/vitest-pool-workers/package.json'
+  createProject({ ...manifest({}), [pool]: '{ "version": "0.18.4" }' })
+  await init('--yes')
+  expect(printed()).toContain('npm install --save-dev @cloudflare/vitest-pool-workers@latest\n')
+})
+
+test('takes the main module from package.json if the Wrangler file has none', async () => {
+  createProject({ ...manifest({ main: 'src/index.js' }), 'wrangler.toml': 'name = "app"\n' })
+  await init('--yes')
+  expect(printed()).toContain('Read the configuration in src/index.js:')
+  expect(printed()).toContain("import { settings } from '../quorate.config.js'")
+})
+
 test('keeps a definition, and a file that only has the name of a values file', async () => {
   const dir = createProject({ ...manifest({}), 'settings.json': '[]' })
   await init('--yes')

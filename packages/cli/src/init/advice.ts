@@ -1,5 +1,6 @@
 /** The next steps that `quorate init` prints. */
 import { dirname, posix, relative, resolve, sep } from 'node:path'
+import { toolFindings } from '../doctor/tools.ts'
 import { bindingsOf } from '../project/binding.ts'
 import { environmentNames, isProductionName } from '../project/environment.ts'
 import { deployCommand } from './app.ts'
@@ -13,11 +14,12 @@ const block = (title: string, lines: readonly string[]) =>
 
 /** Returns one paragraph for each step. */
 export function nextSteps(setup: Setup): string[] {
-  const { dependencies, manager } = setup.app
+  const { dependencies, dir, manager } = setup.app
   const missing = ['quorate', '@quorate/client'].filter((name) => !(name in dependencies))
   const hasPool = Object.keys(dependencies).some((name) => name.startsWith('@cloudflare/vitest-'))
   return [
     ...(missing.length > 0 ? [`Install ${missing.join(' and ')}. See ${GUIDE}.`] : []),
+    ...toolFindings(dir).map(({ message, advice }) => `${message}. ${advice}`),
     FRAMEWORKS.some((name) => name in dependencies)
       ? "Call config.run in your framework's middleware. See docs/guides/frameworks.md."
       : readStep(setup),
@@ -32,7 +34,7 @@ export function nextSteps(setup: Setup): string[] {
 }
 
 function readStep({ app, config: { data }, definition, isEmbedded }: Setup): string {
-  const main = resolve(app.dir, String(data.main ?? 'index.js'))
+  const main = resolve(app.dir, String(data.main ?? app.main ?? 'index.js'))
   // TypeScript and bundlers resolve a .js path to the .ts file.
   const path = relative(dirname(main), definition.file)
     .replace(/ts$/, 'js')
@@ -53,6 +55,10 @@ function readStep({ app, config: { data }, definition, isEmbedded }: Setup): str
     '',
     ...(hasHono
       ? [
+          ...when(
+            app.tsconfig !== undefined,
+            `// For an app that has its own Env type, see ${GUIDE}.`,
+          ),
           "const app = new Hono().use(withConfig(config, (c) => c.req.header('cf-connecting-ip')))",
           ...when(isEmbedded, "app.all('/quorate/*', (c) => quorate.fetch(c.req.raw))"),
           "app.get('/example', (c) => c.json(c.var.config))",
@@ -71,7 +77,7 @@ function deployStep({ app, config }: Setup): string {
   // The top level is production unless an environment has that role.
   const names = all.some(isProductionName) ? all.slice(1) : all
   return block(
-    'Deploy Quorate once, and then your app. Its script now publishes the schema first:',
+    'Deploy Quorate once, and then your app. Use its script in CI too, to publish the schema:',
     [
       ...names.map((name) => `npx quorate deploy${name && ` --env ${name}`}`),
       ...names.map((name) => deployCommand(app, name)),

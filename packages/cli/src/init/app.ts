@@ -8,6 +8,8 @@ export interface App {
   readonly dir: string
   /** The text of package.json. Undefined if there is none. */
   readonly manifest: string | undefined
+  /** The main module in package.json. */
+  readonly main: string | undefined
   readonly scripts: Readonly<Record<string, string>>
   /** The version ranges in package.json, including those for development. */
   readonly dependencies: Readonly<Record<string, string>>
@@ -27,10 +29,11 @@ const LOCK_FILES = {
 
 export function readApp(dir: string): App {
   const manifest = readIfExists(join(dir, 'package.json'))
-  const { scripts = {}, dependencies, devDependencies } = parseManifest(manifest)
+  const { main, scripts = {}, dependencies, devDependencies } = parseManifest(manifest)
   return {
     dir,
     manifest,
+    main,
     scripts,
     dependencies: { ...devDependencies, ...dependencies },
     tsconfig: readIfExists(join(dir, 'tsconfig.json')),

@@ -1,6 +1,7 @@
 /** The part of the setup that writes a definition and its values file. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { parse } from 'jsonc-parser'
 import { findProjectFile } from '../config/project.ts'
 import { CommandError } from '../errors.ts'
 import type { Config } from '../project/config.ts'
@@ -43,7 +44,15 @@ export function planDefinition(app: App, { data }: Config): Definition {
   const wanted = zod === undefined ? 'zod' : major === 3 && minor < 25 ? 'zod@3' : undefined
   const install = `${app.manager} ${app.manager === 'npm' ? 'install' : 'add'} ${wanted}`
   const notes = wanted ? [`The definition needs Zod 3.25 or later. Run: ${install}`] : []
-  return { file, name, edits, notes }
+  return { file, name, edits, notes: [...notes, ...rootDirNotes(app)] }
+}
+
+/** TypeScript rejects an import from outside `rootDir`, and the CLI needs the definition here. */
+function rootDirNotes({ tsconfig = '' }: App): string[] {
+  const { rootDir = '.' } = Object(Object(parse(tsconfig)).compilerOptions)
+  return /^[./]*$/.test(rootDir)
+    ? []
+    : [`Set rootDir to "." in tsconfig.json, because quorate.config.ts is outside ${rootDir}.`]
 }
 
 function source({ tsconfig }: App, name: string, prefix: string, zod: string): string {
