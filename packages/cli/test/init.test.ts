@@ -43,6 +43,13 @@ const printed = () => String(vi.mocked(process.stdout.write).mock.lastCall?.[0])
 const MINIMAL_TOML = 'name = "app" # mine\nmain = "index.ts"\n'
 const existingBinding = { name: 'ROOMS', class_name: 'Room' }
 
+test('edits the target of a symbolic link, and keeps the link', async () => {
+  const dir = createProject({ 'shared.toml': MINIMAL_TOML })
+  symlinkSync('shared.toml', join(dir, 'wrangler.toml'))
+  await init('--yes')
+  expect(readFileSync(join(dir, 'shared.toml'), 'utf8')).toContain('QuorateBinding')
+})
+
 test.each([
   ['wrangler.toml', MINIMAL_TOML],
   [

@@ -256,8 +256,13 @@ function saveRootLogin(plan: Plan, url: string, password: string): boolean {
   const { key, cluster = DEFAULT_CLUSTER } = plan.deployment
   const clusterName = plan.cluster === cluster ? undefined : plan.cluster
   const { serviceToken } = plan.globals
-  if (plan.login && plan.login.url !== url)
-    warn(`Warning: this replaces the login of ${key.env}, which was for ${plan.login.url}\n`)
+  // The app may still read the old deployment, and its login may hold the only copy of a password.
+  if (plan.login && plan.login.url !== url) {
+    warn(
+      `Warning: the login of ${key.env} is still for ${plan.login.url}, which may be in another Cloudflare account.\n`,
+    )
+    return false
+  }
   try {
     saveLogin({
       ...key,

@@ -1,5 +1,5 @@
 /** Previews a set of file edits and then applies either all of them or none. */
-import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { CommandError } from '../errors.ts'
 import { diffTexts } from '../output/diff.ts'
@@ -48,8 +48,9 @@ export function applyAll(edits: readonly Edit[]): void {
   }
 }
 
-/** Replaces a file atomically. */
-function replace(file: string, text: string): void {
+/** Replaces a file atomically. A symbolic link keeps pointing to it. */
+function replace(path: string, text: string): void {
+  const file = realpathSync(path)
   const part = `${file}.${process.pid}`
   try {
     writeFileSync(part, text, { mode: statSync(file).mode })

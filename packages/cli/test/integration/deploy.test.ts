@@ -345,6 +345,17 @@ test('deploy saves no login for a Worker that the environment does not bind to',
   expect((await quorate('login')).out).toBe('')
 })
 
+test('a deploy to another account does not replace the saved login', async () => {
+  const { dir, quorate } = await setUp()
+  const services = [{ service: 'config', entrypoint: 'QuorateBinding' }]
+  writeFileSync(join(dir, 'wrangler.json'), JSON.stringify({ services }))
+  const real = await serve((_, response) => void response.end('{"token":"t"}'))
+  await quorate('login', real, '--env', 'production', '--password', PASSWORD)
+  const { code, err } = await quorate('deploy')
+  expect((await quorate('login')).out).toContain(`production, ${real}, root`)
+  expect([code, err]).toEqual([0, expect.stringContaining('another Cloudflare account')])
+})
+
 test('rejects invalid arguments before it deploys anything', async () => {
   const { quorate, account } = await setUp()
   expect((await quorate('deploy', '--regions', 'moon')).code).toBe(128)
