@@ -326,3 +326,10 @@ describe('config publish with a command', { tags: 'slow' }, () => {
     expect(await release('--env staging')).toEqual({ ...failure('for the top level'), ran: false })
   })
 })
+
+test('doctor prints each way to get a login on its own line', async () => {
+  enterProject('app')
+  expect((await run('doctor --env staging')).out).toContain(
+    '\n  To log in, run: quorate login <url> --env staging\n  If it has never been deployed,',
+  )
+})

@@ -51,6 +51,6 @@ const SYMBOLS = { passed: ['green', '✓'], warning: ['magenta', '?'], failed: [
 
 function formatFinding({ state, message, advice }: Finding, paint: Paint): string {
   const [style, sign] = SYMBOLS[state]
-  const rest = advice ? `  ${printable(advice)}\n` : ''
-  return `${paint(style, sign)} ${printable(message)}\n${rest}`
+  const rest = advice ? advice.split('\n').map((line) => `  ${printable(line)}\n`) : []
+  return `${paint(style, sign)} ${printable(message)}\n${rest.join('')}`
 }

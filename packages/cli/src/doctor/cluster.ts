@@ -16,6 +16,7 @@ import { memberEndpoint } from '../endpoints.ts'
 import { CommandError } from '../errors.ts'
 import { type Globals, globalsOf } from '../globals.ts'
 import { isLostReason } from '../member-states.ts'
+import { suggest } from '../output/shell.ts'
 import { formatDuration } from '../output/units.ts'
 import { voterRegions } from '../placement.ts'
 import { wranglerCommand } from '../project/wrangler.ts'
@@ -46,10 +47,7 @@ export async function clusterFindings(
   } catch (error) {
     if (!(error instanceof CommandError)) throw error
     // The project can be checked before it has a deployment.
-    const finding = warning(
-      `No cluster was checked: ${error.message}`,
-      error.advice?.replaceAll('\n', ' ') ?? '',
-    )
+    const finding = warning(`No cluster was checked: ${error.message}`, error.advice ?? '')
     return { globals, needsUser: undefined, findings: [finding] }
   }
   const [url = ''] = endpointUrls(globals)
@@ -174,19 +172,21 @@ async function schemaFindings(client: Client): Promise<Finding[]> {
   const project = await loadProject()
   const defined = project.configs.map(({ definition }) => definition.prefix)
   const findings: Finding[] = []
+  // After a plain `config publish`, the first deploy would no longer apply the values file.
+  const publish = "Run the app's deploy script, which also gives a new configuration its values."
+  const fix = `Fix it with "${suggest('config set')}".`
   if (project.file && project.problem)
     findings.push(failure(project.problem, 'Until it loads, only the published schemas apply.'))
   for (const prefix of new Set([...prefixes, ...defined])) {
     const config = await readConfig(client, prefix).catch(() => undefined)
     if (config === undefined) continue
-    if (!config.isPublished)
-      findings.push(warning(`${prefix} has no published schema`, 'Run "quorate config publish".'))
+    if (!config.isPublished) findings.push(warning(`${prefix} has no published schema`, publish))
     const local = configFor(project, prefix)
     for (const problem of local ? await checkFallback(local) : [])
       findings.push(failure(`Invalid fallback for ${problem}`, 'Reads would throw in an outage.'))
     const report = local && !local.definition.fallback ? failure : warning
     for (const problem of await checkStoredFields({ ...config, local }))
-      findings.push(report(`Invalid value in ${problem}`, 'Fix it with "quorate config set".'))
+      findings.push(report(`Invalid value in ${problem}`, fix))
   }
   return findings
 }

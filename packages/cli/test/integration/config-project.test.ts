@@ -179,6 +179,14 @@ describe('get', () => {
     expect((await run('doctor')).out).toContain('Invalid value in shop/banner: no HTML')
   })
 
+  test('doctor advises a deploy, which applies the values file, for a new prefix', async () => {
+    await setUp()
+    await q.delete(SCHEMA_KEY)
+    expect((await run('doctor')).out).toContain(
+      "shop/ has no published schema\n  Run the app's deploy script,",
+    )
+  })
+
   test('keeps what the definition prints out of its own output', async () => {
     const { dir } = await setUp({ checkout: true }, `${DEFINITION}\nconsole.log('Loaded .env')`)
     const output = await runProcess(dir, 'config get shop/ checkout')
