@@ -358,7 +358,7 @@ test('adds no deploy script that would skip the build, and no second cluster', a
   })
   await init('--yes')
   expect(read(dir, 'package.json')).toBe(files['package.json'])
-  expect(printed().match(/Edit the script "\S+"/g)).toEqual(['Edit the script "deploy"'])
+  expect(printed().match(/Add the script "\S+"/g)).toEqual(['Add the script "deploy"'])
 })
 
 test.each([

@@ -76,12 +76,12 @@ ${ROLLOUT}`,
       prose(`Publish the schemas in quorate.config.ts, so that the cluster rejects invalid values.
 
 It shows the fields that change, and names those that the cluster cannot check fully. It fails if a
-stored value is invalid. Valibot needs the package @valibot/to-json-schema.
+stored value is invalid. A configuration that is new to the cluster first gets the values of its
+values file. Valibot needs the package @valibot/to-json-schema.
 
 A command after "--" runs once the schemas are published. The target is then the deployment that the
-command's --env names, or else the top level's, and never the local cluster. A configuration that is
-new to the cluster first gets the values of its values file. If the command has --dry-run, only the
-definitions are checked, and no login is needed.`),
+command's --env names, or else the top level's, and never the local cluster. If the command has
+--dry-run, only the definitions are checked, and no login is needed.`),
     )
     .usage('[options] [prefix] [file] [-- command...]')
     .allowExcessArguments()

@@ -66,28 +66,25 @@ export async function publish(
     for (const source of sources) checkedSchema(source)
     warn('The definitions are valid. Nothing was published, because this is a dry run.\n')
   } else
-    await publishAll(command, sources, { ...options, seedsNew: release !== undefined }).catch(
-      (error) => {
-        // An outage of the cluster must not keep a fix from reaching the app.
-        if (release && error instanceof QuorateError)
-          warn(`The app was not deployed. To deploy without publishing, run: ${release.byItself}\n`)
-        throw error
-      },
-    )
+    await publishAll(command, sources, options).catch((error) => {
+      // An outage of the cluster must not keep a fix from reaching the app.
+      if (release && error instanceof QuorateError)
+        warn(`The app was not deployed. To deploy without publishing, run: ${release.byItself}\n`)
+      throw error
+    })
   if (release && !options.dryRun) process.exitCode = await release.run()
 }
 
 async function publishAll(
   command: Command,
   sources: readonly Source[],
-  options: Options & { readonly seedsNew: boolean },
+  options: Options,
 ): Promise<void> {
   const client = await connect(command)
   // Check the later schemas too before the first is published.
   for (const source of sources.slice(1)) await publishOne(client, source, { dryRun: true })
   // The values come first, because a retry would not find the configuration new after its schema.
-  if (options.seedsNew && !options.dryRun)
-    for (const source of sources) await seedIfNew(client, source)
+  if (!options.dryRun) for (const source of sources) await seedIfNew(client, source)
   const total = { changed: false, changes: [] as string[] }
   const outcome = options.dryRun ? 'can be published' : 'is now published'
   for (const source of sources) {

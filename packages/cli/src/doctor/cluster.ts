@@ -172,7 +172,6 @@ async function schemaFindings(client: Client): Promise<Finding[]> {
   const project = await loadProject()
   const defined = project.configs.map(({ definition }) => definition.prefix)
   const findings: Finding[] = []
-  // After a plain `config publish`, the first deploy would no longer apply the values file.
   const publish = "Run the app's deploy script, which also gives a new configuration its values."
   const fix = `Fix it with "${suggest('config set')}".`
   if (project.file && project.problem)

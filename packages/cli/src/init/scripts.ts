@@ -50,7 +50,7 @@ export function planScripts(app: App, config: Config, isEmbedded: boolean): Chan
     if (skipped.length === 0 && !planned.some(isWrapped)) skipped.push(rule.name)
     for (const name of skipped)
       notes.push(
-        `Edit the script "${name}" yourself. Put "${rule.wrapper}" before the command that ${rule.name === 'dev' ? 'starts' : 'deploys'} the Worker.`,
+        `${name in app.scripts ? 'Edit' : 'Add'} the script "${name}" yourself. Put "${rule.wrapper}" before the command that ${rule.name === 'dev' ? 'starts' : 'deploys'} the Worker.`,
       )
   }
   const file = join(dir, 'package.json')

@@ -67,6 +67,17 @@ async function setUp(fields: object = {}, definition = DEFINITION) {
   return { dir, file, push, revision }
 }
 
+test('only the first publish applies the values file', async () => {
+  const { file } = await setUp()
+  await q.delete(SCHEMA_KEY)
+  writeFileSync(file, '{"checkout":true}')
+  await run('config publish')
+  expect(await stored()).toEqual({ checkout: true })
+  await q.delete('shop/checkout')
+  await run('config publish')
+  expect(await stored()).toEqual({})
+})
+
 describe('set', () => {
   test.each([
     ['banner=Back in <1 hour', 'shop/banner: no HTML'],
