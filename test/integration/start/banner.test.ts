@@ -13,11 +13,11 @@ async function startCluster(...flags: readonly string[]) {
 }
 
 test.each(['--separate', '--auto-tls'])('the example works with %s', async (flag) => {
-  const { banner } = await startCluster(flag)
+  const { url, banner } = await startCluster(flag)
   const commands = banner.match(/^ {2}npx quorate (?:.*\\\n)*.*$/gm) ?? []
   const shell = launch('sh', ['-ec', commands.join('\n')], { QUORATE_COMMAND_TIMEOUT: '60s' })
   expect(await shell.exited, shell.output()).toBe(0)
-  expect(shell.output()).toBe('OK\nhello\nworld\n')
+  expect(shell.output()).toBe(`Target: ${url}\nOK\nhello\nworld\n`)
 })
 
 test('the URLs of the cluster and its members lead a browser to the dashboard', async () => {

@@ -14,7 +14,7 @@ import { wranglerCommand } from '../../src/project/wrangler.ts'
 import { serve } from '../run.ts'
 
 /** Commands that change nothing in an account, and words that follow "wrangler" in a sentence. */
-const IGNORED = /^wrangler (dev|types|whoami|and|cannot|configuration|is|warns)\b/
+const IGNORED = /^wrangler (dev|deploy --dry-run|types|whoami|and|cannot|configuration|is|warns)\b/
 
 /** The commands that are meant for the Worker in the current folder. All others are for Quorate. */
 const FOR_THE_FOLDER: Readonly<Record<string, readonly string[]>> = {
