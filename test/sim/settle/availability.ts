@@ -21,7 +21,7 @@ import { limitsOf, REAL } from '../real.ts'
 import type { RunOptions } from '../result.ts'
 import { App, type AppOptions, requireClientError } from './app.ts'
 import { PREFIX, SettledWrites } from './settled-writes.ts'
-import { EXCUSE_MS, RefreshLog, SLOW_MS, StaleReads } from './stale-reads.ts'
+import { EXCUSE_MS, RefreshLog, StaleReads } from './stale-reads.ts'
 
 const VOTER_REGIONS = ['wnam', 'weur', 'apac']
 const REPLICA_REGION = 'oc'
@@ -31,8 +31,6 @@ const LATENCIES_MS = [15, 50, 120]
 /** Stalls of 7 and 24 seconds were measured. */
 const FAULT_MS = [7000, 24_000, 40_000]
 const SLOW_START_MS = 1200
-/** A cold read makes three round trips. With jitter, each message takes up to twice the mean. */
-const COLD_READ_LATENCIES = 3 * 2 * 2
 /** How long a member that has returned gets to catch up, before the next one fails. */
 const CATCH_UP_MS = 5000
 const EPISODES = 5
@@ -247,11 +245,8 @@ class Availability {
     end()
   }
 
-  /** A named cluster starts after the default one, and the promise requires both to fit in 3 s. */
   private async startSlowly(): Promise<void> {
-    const starts = this.cluster === 'default' ? 1 : 2
-    const availableMs = SLOW_MS - COLD_READ_LATENCIES * this.world.net.latencyMs
-    await this.evictAll(Math.min(SLOW_START_MS, availableMs / starts))
+    await this.evictAll(SLOW_START_MS)
     await this.observe('read with slow cold starts', this.prng.pick(this.voters), CATCH_UP_MS)
   }
 

@@ -3,7 +3,7 @@ import { violated } from '../../harness/faults.ts'
 import type { Loop } from '../../harness/loop.ts'
 
 /** A refresh that takes longer than this counts as failed, in milliseconds. */
-export const SLOW_MS = 3000
+const SLOW_MS = 3000
 /** How long a failed refresh or an outage excuses stale reads, in milliseconds. */
 export const EXCUSE_MS = 10_000
 
