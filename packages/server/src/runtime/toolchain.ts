@@ -8,7 +8,7 @@ import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import manifest from '../../../../package.json' with { type: 'json' }
 
-/** The oldest supported releases, which all use one workerd. test/old-app installs them. */
+/** The oldest supported releases, which all use one workerd. test/publish/old-app has them. */
 const OLDEST = {
   wrangler: manifest.peerDependencies.wrangler.replace('>=', ''),
   '@cloudflare/vitest-pool-workers': '0.21.3',
