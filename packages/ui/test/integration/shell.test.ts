@@ -121,7 +121,8 @@ test('asks for a quorum before it reports that there is none', async () => {
 
 test('lets a user change their own password', async () => {
   await addUser(q, 'bob')
-  const page = await openPage(`${url}/ui`, { user: 'bob', errors: ['authFailed'] })
+  const errors = ['authFailed', 'invalidAuthToken'] as const
+  const page = await openPage(`${url}/ui`, { user: 'bob', errors })
   await button(page, 'Change password').click()
   await page.getByLabel('Current password').fill('wrong')
   await page.getByLabel('New password').fill('a new one')
@@ -132,6 +133,12 @@ test('lets a user change their own password', async () => {
   await page.getByText('The current password is incorrect.').waitFor()
   await checkLooks(page, 'password')
   await page.getByLabel('Current password').fill(passwordOf('bob'))
+  // The change ends the session, and here a poll notices that before the response arrives.
+  await page.route('**/v3/auth/user/changepw', async (route) => {
+    const response = await route.fetch()
+    await button(page, 'Log in').waitFor()
+    await route.fulfill({ response })
+  })
   await button(page, 'Change').click()
   await page.getByText('Your password has changed.').waitFor()
   await logIn(page, 'bob', 'a new one')
