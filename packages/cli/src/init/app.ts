@@ -1,7 +1,7 @@
 /** Finds out what kind of app a directory holds. */
 import { existsSync, readFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import { dirname, join, resolve } from 'node:path'
+import { findPackage } from '@quorate/server/toolchain'
 import { CommandError } from '../errors.ts'
 
 export interface App {
@@ -63,11 +63,9 @@ export function readIfExists(file: string): string | undefined {
 export function versionOf({ dir, dependencies }: App, name: string): number[] | undefined {
   // A package that only another package depends on can disappear with the next update.
   if (dependencies[name] === undefined) return undefined
-  const installed = createRequire(resolve(dir, 'package.json'))
-    .resolve.paths(name)
-    ?.map((folder) => join(folder, name, 'package.json'))
-    .find(existsSync)
-  const version = installed ? parseManifest(readIfExists(installed)).version : dependencies[name]
+  const installed = findPackage(name, dir)
+  const manifest = installed && readIfExists(join(installed, 'package.json'))
+  const version = manifest ? parseManifest(manifest).version : dependencies[name]
   return /(\d+)\.?(\d*)/.exec(version)?.slice(1).map(Number) ?? []
 }
 

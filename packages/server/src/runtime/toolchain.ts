@@ -78,8 +78,11 @@ function binaryIn(folder: string): string {
   return createRequire(import.meta.url)(folder).default
 }
 
-/** Unlike `require.resolve`, this does not depend on the package's exports or on NODE_PATH. */
-function findPackage(name: string, from: string): string | undefined {
+/**
+ * Returns the folder of the package that code in `from` would import. Unlike `require.resolve`,
+ * this does not depend on the package's exports or on NODE_PATH.
+ */
+export function findPackage(name: string, from: string): string | undefined {
   const dir = resolve(from)
   const folder = join(dir, 'node_modules', name)
   // With pnpm, a package's dependencies are next to its real path.
