@@ -599,7 +599,9 @@ class World {
   /** Checks that every watch catches up. */
   private checkWatchesCatchUp(): void {
     const { watchers, nodes } = this
-    watchers.settle(Math.max(...nodes.map((n) => n.incarnation?.member?.inspect().revision ?? 0)))
+    watchers.settle(() =>
+      Math.max(...nodes.map((n) => n.incarnation?.member?.inspect().revision ?? 0)),
+    )
     watchers.catchUp(this.write(WOKEN_KEY, '0', 'everybody is level'))
   }
 

@@ -109,13 +109,13 @@ export class Watchers {
 
   /**
    * Adds a watch on WOKEN_KEY to every stream, and waits until no requests are pending. Call after
-   * healing, with no writes in progress.
+   * healing, with no client writes in progress. The revision can still advance in the meantime.
    */
-  settle(revision: number): void {
+  settle(currentRevision: () => number): void {
     const { loop } = this.world
     for (const client of this.clients) client.create([{ spec: WOKEN, start: 0 }])
     const settled = (): boolean => {
-      for (const client of this.clients) client.cancelFuture(revision)
+      for (const client of this.clients) client.cancelFuture(currentRevision())
       return this.clients.every((client) => client.settled)
     }
     this.until(SETTLE_TIMEOUT_MS, settled, () =>
