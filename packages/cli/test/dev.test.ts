@@ -57,3 +57,13 @@ test('without environments, dev uses the top level as Wrangler does, but deploy 
   expect(await deployTarget()).toBe('Target: staging (the Worker quorate-staging)')
   expect(await deployTarget('--env=production')).toBe('Target: production (the Worker top)')
 })
+
+test.each([
+  ['wrangler', 'dev', '--remote'],
+  ['npx', 'wrangler@4', 'dev', '-r'],
+])('dev rejects an app that would use the deployed cluster (%#)', async (...app) => {
+  const argv = vi.spyOn(process, 'argv', 'get').mockReturnValue(['node', 'quorate', '--', ...app])
+  onTestFinished(() => argv.mockRestore())
+  const err = expect.stringContaining('with --remote, the app would use the deployed cluster')
+  expect(await quorate(['dev', '--', ...app])).toEqual({ out: '', err, code: 128 })
+})

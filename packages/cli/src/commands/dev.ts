@@ -7,11 +7,12 @@ import { connect } from '@quorate/client'
 import { findTool } from '@quorate/server/toolchain'
 import { type Command, Option } from 'commander'
 import { findProjectFile, loadProject } from '../config/project.ts'
-import { syncProject } from '../config/sync.ts'
+import { APPLY_BY_HAND, syncProject } from '../config/sync.ts'
 import { environmentFlag } from '../globals.ts'
 import { example } from '../help.ts'
 import { warn } from '../output/terminal.ts'
-import { boundClusterUrl, defaultDataDir, projectSetup } from '../project/local.ts'
+import { boundClusterUrl, defaultDataDir, isRemoteDev, projectSetup } from '../project/local.ts'
+import { usageError } from '../ranges.ts'
 import { withDeferredSignals } from '../signals.ts'
 import { runCommand } from '../spawn.ts'
 
@@ -63,6 +64,10 @@ async function runDev(
   app: readonly string[],
   env?: string,
 ): Promise<void> {
+  if (isRemoteDev(app.join(' ')))
+    throw usageError(
+      'with --remote, the app would use the deployed cluster instead of this one. Remove --remote, or run Wrangler without "quorate dev".',
+    )
   const server = await import('@quorate/server')
   const project = projectSetup(env, app)
   const options = server.clusterOptions(args, {
@@ -132,13 +137,10 @@ async function keepInSync(url: string, cwd: string, signal: AbortSignal, run: Ru
   const self = [process.execPath, ...process.execArgv, process.argv[1] ?? '']
   const file = findProjectFile(cwd)
   if (file === undefined) return
+  if (!url.startsWith('http:')) return warn(`The cluster uses TLS. ${APPLY_BY_HAND}\n`)
   await runOnChange(dirname(file), signal, async () => {
-    const isApplied = url.startsWith('http:') && (await run([...self, 'dev', '--sync', url])) === 0
-    if (!isApplied && !signal.aborted)
-      warn(
-        'The configuration was not fully applied. Save it to retry. With TLS or authentication, ' +
-          'run "quorate config publish" and "quorate config push" instead.\n',
-      )
+    if ((await run([...self, 'dev', '--sync', url])) !== 0 && !signal.aborted)
+      warn('The configuration was not fully applied. Save it to retry.\n')
   })
 }
 

@@ -1,5 +1,6 @@
 import { relative } from 'node:path'
 import type { Command } from 'commander'
+import { toolFindings } from '../doctor/tools.ts'
 import { CommandError } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
@@ -7,7 +8,7 @@ import { nextSteps } from '../init/advice.ts'
 import { applyAll, diffEdit } from '../init/edit.ts'
 import { planSetup } from '../init/setup.ts'
 import { show } from '../output/show.ts'
-import { paintFor } from '../output/terminal.ts'
+import { paintFor, warn } from '../output/terminal.ts'
 import { APP_USER, DEFAULT_SERVICE } from '../project/binding.ts'
 import { findConfig } from '../project/config.ts'
 import { confirm } from '../prompt.ts'
@@ -54,6 +55,9 @@ Each --env adds that environment if it is missing. The other options then apply 
       if (edits.length > 0) {
         const paint = paintFor(process.stderr)
         process.stderr.write(`${edits.map((edit) => diffEdit(edit, paint)).join('\n')}\n`)
+        // An update can be a lot of work, so the user learns of it before deciding.
+        for (const { message, advice } of toolFindings(setup.app.dir))
+          warn(`Warning: ${message}. ${advice}\n\n`)
         if (!yes && !(await confirm('Apply these changes?')))
           throw new CommandError(
             'Canceled. Nothing was changed.',

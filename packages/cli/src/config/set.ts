@@ -81,7 +81,8 @@ async function readPatch(
   const problems = new Map<string, string[]>()
   for (const [name, text] of texts) {
     const isLacking = all.local && all.isPublished && !isRead(all, name)
-    if (isLacking) warn(`Using the published schema, because the definition lacks "${name}".\n`)
+    if (isLacking && isRead(published, name))
+      warn(`Using the published schema, because the definition lacks "${name}".\n`)
     const rules = isLacking ? published : all
     const json = text === undefined ? undefined : await toJson(rules, name, text, fields.get(name))
     patch.set(name, json)

@@ -1,11 +1,12 @@
 /** Applies a project's definitions and values files to its local cluster, for `quorate dev`. */
 import { existsSync } from 'node:fs'
 import { basename } from 'node:path'
-import type { Client } from '@quorate/client'
+import { type Client, QuorateError } from '@quorate/client'
 import { MAX_CHANGED_FIELDS } from '@quorate/client/internal'
 import { SCHEMA_KEY_PREFIX } from '../../../../src/schema/index.ts'
 import { CommandError, fileError, reportError } from '../errors.ts'
 import { warn } from '../output/terminal.ts'
+import { hasReason } from '../reason.ts'
 import { checkField, type Rules } from './checks.ts'
 import { exportSchema } from './export.ts'
 import type { Project, ProjectConfig } from './project.ts'
@@ -13,6 +14,9 @@ import { readPushRecord } from './push-record.ts'
 import { formatProblems } from './schemas.ts'
 import { ConcurrentChange, changesOf, commit, readConfig } from './stored.ts'
 import { readValues } from './values-file.ts'
+
+export const APPLY_BY_HAND =
+  'Apply the configuration with "quorate config publish" and "quorate config push".'
 
 /** Prints what changes. A definition that fails does not hold up the others. */
 export async function syncProject(client: Client, { configs, problem }: Project): Promise<void> {
@@ -22,6 +26,8 @@ export async function syncProject(client: Client, { configs, problem }: Project)
       await putSchema(client, config)
       if (existsSync(config.valuesFile)) await seed(client, config)
     } catch (error) {
+      if (error instanceof QuorateError && hasReason(error, 'userEmpty'))
+        throw new CommandError('the cluster requires authentication', undefined, APPLY_BY_HAND)
       reportError(error)
     }
   }

@@ -1,12 +1,11 @@
 /** The next steps that `quorate init` prints. */
 import { dirname, posix, relative, resolve, sep } from 'node:path'
-import { toolFindings } from '../doctor/tools.ts'
 import { bindingsOf } from '../project/binding.ts'
-import { environmentNames, isProductionName } from '../project/environment.ts'
-import { deployCommand } from './app.ts'
+import { deployCommand, deployedEnvironments } from './app.ts'
 import type { Setup } from './setup.ts'
 
-const GUIDE = 'docs/getting-started/workers.md'
+const page = (path: string) => `docs/${path}.md in Quorate's repository`
+const GUIDE = page('getting-started/workers')
 const FRAMEWORKS = ['next', 'astro', '@sveltejs/kit', '@react-router/dev']
 
 const block = (title: string, lines: readonly string[]) =>
@@ -14,18 +13,17 @@ const block = (title: string, lines: readonly string[]) =>
 
 /** Returns one paragraph for each step. */
 export function nextSteps(setup: Setup): string[] {
-  const { dependencies, dir, manager } = setup.app
+  const { dependencies, manager } = setup.app
   const missing = ['quorate', '@quorate/client'].filter((name) => !(name in dependencies))
   const hasPool = Object.keys(dependencies).some((name) => name.startsWith('@cloudflare/vitest-'))
   return [
     ...(missing.length > 0 ? [`Install ${missing.join(' and ')}. See ${GUIDE}.`] : []),
-    ...toolFindings(dir).map(({ message, advice }) => `${message}. ${advice}`),
     FRAMEWORKS.some((name) => name in dependencies)
-      ? "Call config.run in your framework's middleware. See docs/guides/frameworks.md."
+      ? `Call config.run in your framework's middleware. See ${page('guides/frameworks')}.`
       : readStep(setup),
     block('Start the app and a local cluster:', [`${manager} run dev`]),
     ...(hasPool && !setup.isEmbedded
-      ? ['Your tests now need the binding too. Add testWorker(): see docs/guides/testing.md.']
+      ? [`Your tests now need the binding and your values. See ${page('guides/testing')}.`]
       : []),
     setup.isEmbedded
       ? `The first deployment needs a root password. See ${GUIDE}.`
@@ -55,10 +53,7 @@ function readStep({ app, config: { data }, definition, isEmbedded }: Setup): str
     '',
     ...(hasHono
       ? [
-          ...when(
-            app.tsconfig !== undefined,
-            `// For an app that has its own Env type, see ${GUIDE}.`,
-          ),
+          ...when(app.tsconfig !== undefined, `// If you have your own Env type, see ${GUIDE}.`),
           "const app = new Hono().use(withConfig(config, (c) => c.req.header('cf-connecting-ip')))",
           ...when(isEmbedded, "app.all('/quorate/*', (c) => quorate.fetch(c.req.raw))"),
           "app.get('/example', (c) => c.json(c.var.config))",
@@ -73,9 +68,7 @@ function readStep({ app, config: { data }, definition, isEmbedded }: Setup): str
 }
 
 function deployStep({ app, config }: Setup): string {
-  const all = environmentNames(config)
-  // The top level is production unless an environment has that role.
-  const names = all.some(isProductionName) ? all.slice(1) : all
+  const names = deployedEnvironments(config)
   return block(
     'Deploy Quorate once, and then your app. Use its script in CI too, to publish the schema:',
     [

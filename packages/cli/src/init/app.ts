@@ -3,6 +3,8 @@ import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { findPackage } from '@quorate/server/toolchain'
 import { CommandError } from '../errors.ts'
+import type { Config } from '../project/config.ts'
+import { environmentNames, environmentsIn, isProductionName } from '../project/environment.ts'
 
 export interface App {
   readonly dir: string
@@ -76,10 +78,27 @@ export function toolConfig({ dir }: App, tool: string): string | undefined {
     .find((text) => text !== undefined)
 }
 
+/** Returns the environments that are deployed. The top level is, unless another is production. */
+export function deployedEnvironments(config: Config): string[] {
+  const all = environmentNames(config)
+  return all.some(isProductionName) ? all.slice(1) : all
+}
+
+/** Returns the name of the app's script that deploys this environment and no other. */
+export function deployScript({ scripts }: App, environment: string): string | undefined {
+  return Object.entries(scripts).find(([name, text]) => {
+    const variables = Array.from(text.matchAll(/\bCLOUDFLARE_ENV=(\S+)/g), ([, value]) => value)
+    const named = new Set([...environmentsIn(text.split(/[\s;&]+/)), ...variables])
+    const deploys = /^deploy(:|$)/.test(name) && /\sdeploy\b(?!:|.*--dry-run)/.test(text)
+    return deploys && named.size === 1 && named.has(environment)
+  })?.[0]
+}
+
 /** Returns the command that deploys the app. `environment` is empty for the top level. */
 export function deployCommand(app: App, environment: string): string {
-  const run = `${app.manager} run deploy`
-  if (environment === '') return run
+  const own = deployScript(app, environment)
+  const run = `${app.manager} run ${own ?? 'deploy'}`
+  if (environment === '' || own !== undefined) return run
   // Vite selects the environment during the build.
   if (['vite', 'astro'].some((tool) => toolConfig(app, tool) !== undefined))
     return `CLOUDFLARE_ENV=${environment} ${run}`

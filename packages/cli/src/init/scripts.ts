@@ -1,7 +1,8 @@
 /** The part of the setup that wraps the commands in the scripts of package.json. */
 import { join } from 'node:path'
 import { type Config, configFile, setInJSON } from '../project/config.ts'
-import { type App, toolConfig } from './app.ts'
+import { isRemoteDev } from '../project/local.ts'
+import { type App, deployedEnvironments, deployScript, toolConfig } from './app.ts'
 import type { Changes } from './edit.ts'
 
 interface Rule {
@@ -31,12 +32,16 @@ export function planScripts(app: App, config: Config, isEmbedded: boolean): Chan
   const { manifest, dir } = app
   // The CLI reads only the configuration that Wrangler finds by itself.
   const canEdit = manifest !== undefined && configFile(dir) === config.file
-  const notes: string[] = []
+  const remote = Object.keys(app.scripts).filter((name) => isRemoteDev(app.scripts[name] ?? ''))
+  const notes = remote.map(
+    (name) =>
+      `The script "${name}" has --remote, so it uses the deployed cluster. For a local one, remove that flag and run this again.`,
+  )
   let after = manifest ?? ''
-  for (const rule of [...devRules(app, isEmbedded), deployRule(app)]) {
+  for (const rule of [...devRules(app, isEmbedded), deployRule(app, config)]) {
     const scripts = Object.entries({ [rule.name]: rule.initial, ...app.scripts })
     const planned = scripts.flatMap(([name, text]) =>
-      rule.names.test(name) && text !== undefined
+      rule.names.test(name) && text !== undefined && !remote.includes(name)
         ? [{ name, text: canEdit ? wrap(text, rule) : text }]
         : [],
     )
@@ -48,7 +53,7 @@ export function planScripts(app: App, config: Config, isEmbedded: boolean): Chan
       .filter((script) => !isWrapped(script) && script.text.match(rule.commands))
       .map(({ name }) => name)
     if (skipped.length === 0 && !planned.some(isWrapped)) skipped.push(rule.name)
-    for (const name of skipped)
+    for (const name of skipped.filter((name) => !remote.includes(name)))
       notes.push(
         `${name in app.scripts ? 'Edit' : 'Add'} the script "${name}" yourself. Put "${rule.wrapper}" before the command that ${rule.name === 'dev' ? 'starts' : 'deploys'} the Worker.`,
       )
@@ -76,13 +81,15 @@ function devRules(app: App, isEmbedded: boolean): Rule[] {
   ]
 }
 
-function deployRule({ scripts }: App): Rule {
+function deployRule(app: App, config: Config): Rule {
+  // A new script would lack the flags of the app's own ones.
+  const hasOwn = deployedEnvironments(config).every((name) => deployScript(app, name))
   return {
     name: 'deploy',
     names: /^deploy(:|$)/,
     commands: `${NPX}(?:wrangler|opennextjs-cloudflare) deploy`,
     wrapper: 'quorate config publish --',
-    initial: 'build' in scripts ? undefined : 'wrangler deploy',
+    initial: hasOwn || 'build' in app.scripts ? undefined : 'wrangler deploy',
   }
 }
 

@@ -47,6 +47,11 @@ export function projectSetup(flag?: string, app: readonly string[] = [], dir = '
   }
 }
 
+/** Whether a command runs the app on Cloudflare, where its binding reaches the deployed cluster. */
+export function isRemoteDev(command: string): boolean {
+  return /\bwrangler\S* dev\b[^&;|]*\s(--remote|-r)(=true)?(?![^\s&;|])(?!\s+false\b)/.test(command)
+}
+
 /** Returns the URL of the cluster that a binding names. Creates it if it does not exist yet. */
 export async function boundClusterUrl(base: string, cluster: string): Promise<string> {
   if (cluster === DEFAULT_CLUSTER) return base

@@ -94,6 +94,13 @@ describe('set', () => {
     expect(await stored()).toEqual({ checkout: true })
   })
 
+  test('does not name the published schema for a field that it lacks too', async () => {
+    await setUp({ checkout: true })
+    const result = await run('config set shop/ banne=a')
+    expect(result).toMatchObject(failure('Did you mean "banner"?'))
+    expect(result.err).not.toContain('Using the published schema')
+  })
+
   test('says that the prefix is missing', async () => {
     expect((await run('config set shop/checkout=false')).err).toContain(
       'expected a prefix, and then',

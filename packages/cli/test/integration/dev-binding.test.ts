@@ -136,7 +136,7 @@ test("a root password turns bindings off, and the command's exit code is returne
   const { cwd, env } = createProject()
   const args = [CLI, 'dev', '--port', '0', '--together', '--', 'sh', '-c', 'exit 7']
   const project = { cwd, env: { ...env, QUORATE_ROOT_PASSWORD: 'a-long-root-password' } }
-  const stderr = expect.stringMatching(/service bindings are off.*run "quorate config publish"/s)
+  const stderr = expect.stringMatching(/service bindings are off.*with "quorate config publish"/s)
   await expect(node(args, project)).rejects.toMatchObject({ code: 7, stderr })
   expect(existsSync(join(cwd, 'registry'))).toBe(false)
 }, 600_000)

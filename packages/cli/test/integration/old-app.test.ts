@@ -102,8 +102,10 @@ test(
   async () => {
     const config = recipe('vitest.config.js').replace('vitest-plugin', 'vitest-pool-workers')
     writeFileSync(join(app, 'vitest.config.js'), config)
-    const { stdout } = await npx('vitest', 'run', '--testTimeout', '120000', 'app.spec.js')
-    expect(stdout).toMatch(/Tests +1 passed/)
+    writeFileSync(join(app, 'vitest.setup.js'), recipe('vitest.setup.js'))
+    const timeouts = ['--testTimeout', '120000', '--hookTimeout', '120000']
+    const { stdout } = await npx('vitest', 'run', ...timeouts, 'app.spec.js')
+    expect(stdout).toMatch(/Tests +2 passed/)
   },
   SLOW_MS,
 )

@@ -40,9 +40,13 @@ export function findTool(tool: Tool, from: string): string | undefined {
   if (folder === undefined) return undefined
   const { version } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
   if (OLDEST[tool].localeCompare(version, 'en', { numeric: true }) <= 0) return folder
+  const vitest =
+    tool === '@cloudflare/vitest-pool-workers'
+      ? ' It needs Vitest 4.1, and cloudflareTest() instead of defineWorkersConfig().'
+      : ''
   throw new ToolchainError(
     `Quorate needs ${tool} ${OLDEST[tool]} or later, but ${folder} is version ${version}`,
-    `Update it, for example with: npm install --save-dev ${tool}@latest`,
+    `Install ${tool}@latest with your package manager.${vitest}`,
   )
 }
 

@@ -43,7 +43,7 @@ test.each([
   const dir = project()
   const folder = fakePackage(dir, name, version)
   expect(() => check(dir)).toThrow(
-    `Quorate needs ${name} ${oldest} or later, but ${folder} is version ${version}. Update it, for example with: npm install --save-dev ${name}@latest`,
+    `Quorate needs ${name} ${oldest} or later, but ${folder} is version ${version}. Install ${name}@latest with your package manager.`,
   )
 })
 
