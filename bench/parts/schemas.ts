@@ -9,7 +9,8 @@ import { ratios, spread } from '../stats.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
 
 const SCHEMAS = 100
-const PUTS = 5000
+/** Few enough that their checks stay within `SCHEMA_STEPS_PER_SECOND` at any rate. */
+const PUTS = 2500
 const properties = { plan: { enum: ['free', 'pro'] }, seats: { type: 'integer', minimum: 1 } }
 const SCHEMA = JSON.stringify({ additionalProperties: { type: 'object', properties } })
 const VALUE = JSON.stringify({ plan: 'pro', seats: 25 })
