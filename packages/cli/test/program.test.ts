@@ -6,9 +6,9 @@ import { PassThrough } from 'node:stream'
 import { buffer, json } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import manifest from '../../../package.json' with { type: 'json' }
 import { PROPOSAL_TIMEOUT_MS } from '../../../src/limits.ts'
 import { settle } from '../../../test/harness/event-loop.ts'
-import manifest from '../package.json' with { type: 'json' }
 import { leafCommands, renderHelp } from '../scripts/docs.ts'
 import { getRequest } from '../src/commands/get.ts'
 import { endpointUrls } from '../src/connect.ts'
