@@ -390,6 +390,16 @@ test.each(['{}', '{\n\t}'])('adds a member to the generated interface %j', async
   )
 })
 
+test('ignores a script that is not a string, such as a comment', async () => {
+  const dir = createProject(manifest({ scripts: { '//': ['A comment'] } }))
+  await init('--yes')
+  expect(JSON.parse(read(dir, 'package.json')).scripts).toEqual({
+    '//': ['A comment'],
+    dev: `${DEV} wrangler dev`,
+    deploy: `${PUBLISH} wrangler deploy`,
+  })
+})
+
 test('adds no deploy script that would skip the build, and no second cluster', async () => {
   const files = manifest({ scripts: { dev: 'vite', build: 'vite build' } })
   const dir = createProject({

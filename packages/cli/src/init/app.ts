@@ -31,12 +31,16 @@ const LOCK_FILES = {
 
 export function readApp(dir: string): App {
   const manifest = readIfExists(join(dir, 'package.json'))
-  const { main, scripts = {}, dependencies, devDependencies } = parseManifest(manifest)
+  const { main, scripts, dependencies, devDependencies } = parseManifest(manifest)
+  // Some apps keep comments among their scripts, as lists or objects.
+  const commands = Object.entries<string>(Object(scripts)).filter(
+    ([, text]) => typeof text === 'string',
+  )
   return {
     dir,
     manifest,
     main,
-    scripts,
+    scripts: Object.fromEntries(commands),
     dependencies: { ...devDependencies, ...dependencies },
     tsconfig: readIfExists(join(dir, 'tsconfig.json')),
     manager: managerOf(resolve(dir)),
