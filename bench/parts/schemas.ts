@@ -9,7 +9,7 @@ import { ratios, spread } from '../stats.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
 
 const SCHEMAS = 100
-/** Few enough that their checks stay within `SCHEMA_STEPS_PER_SECOND` at any rate. */
+/** With 5,000, a fast machine exceeded `SCHEMA_STEPS_PER_SECOND`, and some puts were rejected. */
 const PUTS = 2500
 const properties = { plan: { enum: ['free', 'pro'] }, seats: { type: 'integer', minimum: 1 } }
 const SCHEMA = JSON.stringify({ additionalProperties: { type: 'object', properties } })
