@@ -5,6 +5,7 @@ import { useEffect, useMemo, useState } from 'preact/hooks'
 import { isResultKey } from '../changes/rollout-result.ts'
 import { Timeline } from '../changes/timeline.tsx'
 import { FormLink, formFor, usePrefixes } from '../config/prefixes.tsx'
+import { useExpiry } from '../leases/expiry.ts'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { Facts } from '../parts/facts.tsx'
@@ -118,11 +119,12 @@ interface CurrentValueProps extends KeyPanelProps {
 
 function CurrentValue({ session, raw, entry, mayEdit }: CurrentValueProps) {
   const [draft, setDraft] = useDraft(session, 'key', raw)
+  const expiry = useExpiry(session, entry?.lease ?? 0n)
   // Keep the editor open even if the key is deleted. Saving reports the conflict.
   if (draft !== null)
     return (
       <Card title="Edit value">
-        {entry && <EntryFacts entry={entry} />}
+        {entry && <EntryFacts entry={entry} expiry={expiry} />}
         <Editor
           session={session}
           raw={raw}
@@ -135,7 +137,9 @@ function CurrentValue({ session, raw, entry, mayEdit }: CurrentValueProps) {
   if (entry === null) return <NoKey title="This key does not exist." />
   const edit = (as: Format) =>
     setDraft({ base: entry, as, text: format(entry.value, as), message: '' })
-  return <ValueCard entry={entry} onEdit={mayEdit && !isResultKey(raw) ? edit : null} />
+  return (
+    <ValueCard entry={entry} expiry={expiry} onEdit={mayEdit && !isResultKey(raw) ? edit : null} />
+  )
 }
 
 /** Shows the value that a key had at a revision. */
@@ -162,7 +166,7 @@ export function PastValue({
       {error !== null && <Failure>{error}</Failure>}
       {entry === undefined && error === null && <p class="loading">Loading…</p>}
       {entry === null && <NoKey title="This key did not exist at that revision." />}
-      {entry && <ValueCard entry={entry} onEdit={null} />}
+      {entry && <ValueCard entry={entry} expiry={null} onEdit={null} />}
     </>
   )
 }
@@ -177,11 +181,13 @@ function NoKey({ title }: { readonly title: string }) {
 
 interface ValueCardProps {
   readonly entry: Entry
+  /** When the key expires. Null for a past value. */
+  readonly expiry: string | null
   /** Null if the value is read-only. */
   readonly onEdit: ((as: Format) => void) | null
 }
 
-function ValueCard({ entry, onEdit }: ValueCardProps) {
+function ValueCard({ entry, expiry, onEdit }: ValueCardProps) {
   const { value } = entry
   const formats = useMemo(() => (value.length === 0 ? FORMATS : availableFormats(value)), [value])
   const [chosen, setChosen] = useState<Format | null>(null)
@@ -209,12 +215,12 @@ function ValueCard({ entry, onEdit }: ValueCardProps) {
       ) : (
         <Preformatted>{format(value, as)}</Preformatted>
       )}
-      <EntryFacts entry={entry} />
+      <EntryFacts entry={entry} expiry={expiry} />
     </Card>
   )
 }
 
-function EntryFacts({ entry }: { readonly entry: Entry }) {
+function EntryFacts({ entry, expiry }: Omit<ValueCardProps, 'onEdit'>) {
   return (
     <Facts
       facts={[
@@ -223,6 +229,7 @@ function EntryFacts({ entry }: { readonly entry: Entry }) {
         ['Mod revision', entry.revision],
         ['Create revision', entry.createRevision],
         ['Lease', entry.lease === 0n ? 'None' : entry.lease.toString(16)],
+        ...(expiry === null ? [] : [['Expires', expiry] as const]),
       ]}
     />
   )

@@ -8,6 +8,7 @@ import { Card, PageHeader } from '../parts/layout.tsx'
 import { startPolling } from '../parts/polling.ts'
 import { Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
+import { formatDuration } from './expiry.ts'
 import { type Lease, type Leases, type Queue, readLeases } from './read.ts'
 
 /** The poll interval, in milliseconds. */
@@ -120,11 +121,4 @@ function LeaseTable({ leases }: { readonly leases: readonly Lease[] }) {
       ]}
     />
   )
-}
-
-function formatDuration(seconds: number): string {
-  if (seconds < 60) return `${seconds} s`
-  const minutes = Math.floor(seconds / 60)
-  if (minutes < 60) return `${minutes} min ${seconds % 60} s`
-  return `${Math.floor(minutes / 60)} h ${minutes % 60} min`
 }

@@ -103,6 +103,15 @@ test('keeps a draft if the key is changed or deleted during the edit', async () 
   expect(await q.get('switch').text()).toBe('on')
 })
 
+test('shows when a key expires, and follows a change of its lease', async () => {
+  await q.put('seat', 'held', { ttl: 50.9 * 3600 })
+  const page = await open('key/seat')
+  const expiry = page.locator('dt:text-is("Expires") + dd')
+  await expiry.getByText('In 2 d 2 h').waitFor()
+  await q.put('seat', 'sold')
+  await expiry.getByText('Never').waitFor()
+})
+
 test('warns that a recreated key will not have its lease', async () => {
   const { ID: lease } = await q.call(LeaseGrant, { TTL: 3600n })
   await q.put('holder', 'a', { lease })
