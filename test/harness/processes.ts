@@ -50,14 +50,17 @@ export function workerdSocket(dir: string): string {
   return join(dir, 'run', portSocket('cluster'))
 }
 
-/** Runs `npm start -- args`. If `direct` is true, it runs the same command without npm. */
+/**
+ * Runs `npm start -- args`, without the default binding, which belongs to the whole machine. If
+ * `direct` is true, it runs the same command without npm.
+ */
 export function start(
   args: readonly string[],
   { direct = false, env = {} }: { direct?: boolean; env?: Record<string, string> } = {},
 ): StartedProcess {
   return direct
-    ? launch('node', [...RESERVE_PORTS, ...SERVER, 'cluster', ...args], env)
-    : launch('npm', ['start', '--', ...args], env)
+    ? launch('node', [...RESERVE_PORTS, ...SERVER, 'cluster', '--no-service', ...args], env)
+    : launch('npm', ['start', '--', '--no-service', ...args], env)
 }
 
 /** Runs a program in the repository's root, with `env` added to its environment. */

@@ -4,7 +4,7 @@ import { readdirSync, watch } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connect } from '@quorate/client'
-import { findTool } from '@quorate/server/toolchain'
+import { checkWrangler } from '@quorate/server/toolchain'
 import { type Command, Option } from 'commander'
 import { findProjectFile, loadProject } from '../config/project.ts'
 import { APPLY_BY_HAND, syncProject } from '../config/sync.ts'
@@ -113,7 +113,7 @@ async function runDev(
 
 /** Runs Wrangler for an app that serves its own cluster at /quorate. */
 async function runEmbedded(app: readonly string[], env: NodeJS.ProcessEnv): Promise<void> {
-  findTool('wrangler', '.')
+  checkWrangler('.')
   const exited = new AbortController()
   const run: Run = (words) => runCommand(words, { signal: exited.signal })
   // Wrangler reports its address, which is not the configured one if that port was taken.

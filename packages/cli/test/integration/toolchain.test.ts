@@ -15,9 +15,9 @@ const EMBEDDED = {
   durable_objects: { bindings: [{ name: 'MEMBERS', class_name: 'QuorateMember' }] },
 }
 
-function createProject(version: string, config: object) {
+function createProject(version: string, config: object, fields = {}) {
   const cwd = realpathSync(temporaryDir(onTestFinished))
-  const wrangler = fakePackage(cwd, 'wrangler', version)
+  const wrangler = fakePackage(cwd, 'wrangler', version, fields)
   const bin = join(cwd, 'node_modules/.bin')
   mkdirSync(bin)
   symlinkSync(join(wrangler, 'index.js'), join(bin, 'wrangler'))
@@ -38,6 +38,16 @@ test.each([
 ])('%s rejects an old Wrangler', async (_, config, args) => {
   const { node, problem } = createProject('4.122.0', config)
   await expect(node(...args)).rejects.toMatchObject({ code: 1, stderr: problem })
+})
+
+test.each([BOUND, EMBEDDED])('dev says if Wrangler needs a newer Node.js: %#', async (config) => {
+  const { node } = createProject('4.123.0', config, { engines: { node: '>=100.0.0' } })
+  await expect(node(CLI, 'dev', '--port', '0', '--', 'wrangler', 'dev')).rejects.toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(
+      /^\w+: Wrangler needs Node.js 100.0.0 or later, .*\sUpdate .*\n$/,
+    ),
+  })
 })
 
 test('doctor reports an old Wrangler', async () => {

@@ -31,9 +31,10 @@ export function banner(
 ): string {
   const url = urlAt(ports, ports.common)
   const spare = ports.members.slice(cluster.initialMembers.length).map(({ port }) => port)
-  const details = [`Dashboard    ${url}/ui`, `Data         ${dir}`]
-  if (mode.service !== undefined)
-    details.splice(1, 0, `Binding      service "${mode.service}", entrypoint QuorateBinding`)
+  const binding = mode.service
+    ? `service "${mode.service}", entrypoint QuorateBinding`
+    : 'off (see --service in --help)'
+  const details = [`Dashboard    ${url}/ui`, `Binding      ${binding}`, `Data         ${dir}`]
   if (spare.length > 0) details.push(`Spare ports  ${spare[0]}-${spare.at(-1)}, for new members`)
   if (mode.rtt !== undefined) details.push(`Latency      emulated from ${mode.rtt}`)
   if (mode.strict) details.push("Strict mode  emulates Cloudflare's limits and delays")

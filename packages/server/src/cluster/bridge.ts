@@ -6,7 +6,7 @@
 import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
-import { openSync, readFileSync, writeFileSync } from 'node:fs'
+import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import { homedir } from 'node:os'
@@ -14,6 +14,7 @@ import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { portSocket } from '../runtime/config.ts'
 import { acquireLock, makeDir, PRIVATE_FILE_MODE, writeRunFile } from '../runtime/data-dir.ts'
+import { checkWrangler } from '../runtime/toolchain.ts'
 import { OptionError } from './options.ts'
 import { HOST } from './ports.ts'
 
@@ -91,6 +92,18 @@ function share({ name, dev }) {
   setInterval(create, 2000)
 }
 
+// Wrangler would wait 90 seconds for the entry of a killed cluster to expire. This cluster has
+// reserved the name, so the entry does not belong to another running one.
+let isCleared = false
+function clearEntry({ name, dev }) {
+  const entry = path.resolve(dev.registry, name)
+  if (!isCleared && fs.existsSync(entry)) {
+    fs.rmSync(entry, { force: true })
+    process.send({ hasReplaced: true })
+  }
+  isCleared = true
+}
+
 const devEnv = new unstable_DevEnv()
 const controller = Object.getPrototypeOf(devEnv.config)
 const { set } = controller
@@ -98,7 +111,7 @@ controller.set = function (input, ...rest) {
   return set.call(this, { ...input, dev: { ...input.dev, inspector: false } }, ...rest)
 }
 Object.assign(Object.getPrototypeOf(devEnv.proxy), {
-  onConfigUpdate() {},
+  onConfigUpdate: ({ config }) => clearEntry(config),
   onBundleStart() {},
   onReloadStart() {},
   onReloadComplete({ config, proxyData }) {
@@ -116,6 +129,7 @@ const CLAIM_TIMEOUT_MS = 60_000
 
 /** Returns the main module of the Wrangler that is installed for the project in `dir`. */
 export function findWrangler(dir: string): string {
+  checkWrangler(dir)
   try {
     return createRequire(join(dir, 'package.json')).resolve('wrangler')
   } catch {
@@ -131,8 +145,10 @@ export interface Owner {
   readonly url?: string | undefined
 }
 
-/** If the name was free, a function that publishes this cluster's URL. Otherwise, its owner. */
-type Claim = { readonly announce: (url?: string) => void } | { readonly owner: Owner }
+/** If the name was free, functions to publish a URL and to free the name. Otherwise, its owner. */
+type Claim =
+  | { readonly announce: (url?: string) => void; readonly release: () => void }
+  | { readonly owner: Owner }
 
 /**
  * Reserves the service's name until this process exits. With two clusters of one name, Wrangler
@@ -152,7 +168,7 @@ export async function claimService(service: string, dataDir: string): Promise<Cl
   }
   const announce = (url = '') => writeFileSync(file, `${dataDir}\0${url}`)
   announce()
-  return { announce }
+  return { announce, release: () => closeSync(lock) }
 }
 
 /**
@@ -190,7 +206,13 @@ export async function startBridge(
   let output = ''
   child.stderr?.on('data', (text) => (output = `${output}${text}`.slice(-MAX_OUTPUT_CHARS)))
   return new Promise((resolve) => {
-    child.on('message', (message) => message === 'ready' && resolve(true))
+    child.on('message', (message) => {
+      if (message === 'ready') resolve(true)
+      if (Object(message).hasReplaced)
+        process.stderr.write(
+          `quorate: "${service}" was registered by a killed cluster or by "wrangler dev". Apps now use this cluster.\n`,
+        )
+    })
     child.once('close', () => {
       process.stderr.write(`${output}quorate: Wrangler exited, so "${service}" is unreachable\n`)
       resolve(false)

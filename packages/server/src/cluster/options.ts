@@ -53,6 +53,8 @@ export interface Options {
   readonly verbose: boolean
   /** The name under which service bindings reach the cluster. Undefined if they do not. */
   readonly service: string | undefined
+  /** Whether to start even if `service` cannot be served, because no flag or app requested it. */
+  readonly isServiceOptional: boolean
 }
 
 /** The defaults of the project in which `quorate dev` runs. `npm start` has none. */
@@ -64,6 +66,7 @@ export interface Project {
 const WORKER = fileURLToPath(new URL('../../../../src/worker/main.ts', import.meta.url))
 const LATENCY_WORKER = fileURLToPath(new URL('latency.worker.ts', import.meta.url))
 const DEFAULT_PORT = 2379
+const DEFAULT_SERVICE = 'quorate'
 export const DEFAULT_MEMBERS = 3
 export const MAX_MEMBERS = 9
 /** The default regions of the members. The first ones are the farthest apart. */
@@ -104,12 +107,13 @@ Cluster:
 
 Your app:
   --service NAME                 Serve service bindings to NAME. quorate dev defaults to the
-                                 Quorate binding in the Wrangler configuration, if there is one
+                                 Quorate binding in the Wrangler configuration, if there is one.
+                                 npm start defaults to ${DEFAULT_SERVICE}, except with --port 0
+  --no-service                   Do not serve service bindings
 
 Only for quorate dev:
   -e, --env NAME                 Serve the binding of this Wrangler environment (default: the
                                  --env of the command) [CLOUDFLARE_ENV]
-  --no-service                   Do not serve service bindings
   --together                     Run all members in one process
   -- command...                  Run this command when the cluster is ready, and stop with it
 
@@ -180,7 +184,8 @@ export function parseOptions(
     const text = env[variable]
     return text === undefined || text === '' ? undefined : { text, from: variable }
   }
-  const port = pick('port', 'PORT')
+  const portOption = pick('port', 'PORT')
+  const port = portOption ? integer(portOption, 0, HIGHEST_PORT) : DEFAULT_PORT
   const dataDir = pick('data-dir', 'DATA_DIR')?.text ?? project?.defaultDataDir() ?? '.quorate'
   if (dataDir === '') throw new OptionError('--data-dir must not be empty')
   // In a new cluster of `quorate dev`, members can be killed individually.
@@ -213,7 +218,7 @@ export function parseOptions(
   }
   return {
     vars,
-    port: port ? integer(port, 0, HIGHEST_PORT) : DEFAULT_PORT,
+    port,
     dataDir: resolve(dataDir),
     members: count,
     regions: regions && regionList(regions, count),
@@ -226,8 +231,15 @@ export function parseOptions(
     strict,
     restarts: !(flags['no-restart'] ?? false),
     verbose: flags.verbose ?? false,
-    service: flags.service || (flags['no-service'] ? undefined : project?.boundService()),
+    service: flags.service || (flags['no-service'] ? undefined : defaultService(port, project)),
+    isServiceOptional: !flags.service && project === undefined,
   }
+}
+
+function defaultService(port: number, project: Project | undefined): string | undefined {
+  if (project !== undefined) return project.boundService()
+  // Scripts and tests start temporary clusters on random ports. Apps must not end up using those.
+  return port === 0 ? undefined : DEFAULT_SERVICE
 }
 
 interface OptionValue {
@@ -237,7 +249,7 @@ interface OptionValue {
 
 function readFlags(argv: readonly string[], isDev: boolean) {
   const [string, boolean] = [{ type: 'string' }, { type: 'boolean' }] as const
-  const dev = { together: boolean, 'no-service': boolean }
+  const dev = { together: boolean }
   try {
     return parseArgs({
       args: [...argv],
@@ -263,6 +275,7 @@ function readFlags(argv: readonly string[], isDev: boolean) {
         'no-grpc': boolean,
         entry: string,
         service: string,
+        'no-service': boolean,
         separate: boolean,
         strict: boolean,
         'no-restart': boolean,

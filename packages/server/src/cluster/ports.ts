@@ -58,7 +58,7 @@ async function portsFrom(
 }
 
 function inUseMessage(port: number, purpose: string): string {
-  return `port ${port} on ${HOST} is in use (needed for ${purpose}). Stop the process that listens on it, or choose another with --port.`
+  return `port ${port} on ${HOST} is in use (needed for ${purpose}). Stop the process that listens on it, such as another cluster, or choose another port: "quorate dev --port N" or "npm start -- --port N".`
 }
 
 function isFree(port: number): Promise<boolean> {

@@ -74,12 +74,12 @@ export async function startCluster(
 ): Promise<LocalCluster | undefined> {
   const binary = projectWorkerd(process.cwd())
   const env = authEnv(process.env)
-  const options = { ...requested, service: allowedService(requested, env) }
-  const wrangler = options.service === undefined ? undefined : findWrangler(process.cwd())
-  const claim = options.service ? await claimService(options.service, options.dataDir) : undefined
-  if (claim !== undefined && 'owner' in claim) return joinCluster(claim.owner, options, host)
+  const found = await claimBinding(requested, env)
+  if (found !== undefined && 'owner' in found) return joinCluster(found.owner, requested, host)
+  let claim = found
+  const options = { ...requested, service: claim?.service }
   const bindingKey = randomBytes(32).toString('hex')
-  if (wrangler !== undefined) env[BINDING_KEY] = bindingKey
+  if (claim !== undefined) env[BINDING_KEY] = bindingKey
   // Make all new files private, including those that workerd creates (see runtime/data-dir.ts).
   process.umask(0o077)
   const data = await openDataDir(options.dataDir, options)
@@ -128,12 +128,19 @@ export async function startCluster(
     const address = processesOf(data, ports, options)[0]?.sockets[0]?.address ?? ''
     await addReplicas(address, options.replicas, env.QUORATE_ROOT_PASSWORD)
   }
-  if (wrangler !== undefined && options.service !== undefined && !stopping)
-    if (!(await startBridge(wrangler, options.service, data.path, bindingKey))) await stop(1)
+  if (
+    claim &&
+    !stopping &&
+    !(await startBridge(claim.wrangler, claim.service, data.path, bindingKey))
+  ) {
+    if (!options.isServiceOptional) await stop(1)
+    claim.release()
+    claim = undefined
+  }
   if (stopping) return
   confirmDataDir(data)
   const authRequired = 'QUORATE_ROOT_PASSWORD' in env
-  const mode = { ...options, authRequired, isBrief: !host.readsStdin }
+  const mode = { ...options, service: claim?.service, authRequired, isBrief: !host.readsStdin }
   process.stdout.write(banner(data, ports, pids, relativeDir, mode))
   if (faults !== null && host.readsStdin) readFaultCommands(faults)
   const url = urlAt(ports, ports.common)
@@ -149,8 +156,9 @@ function stopOnSignals(stop: LocalCluster['stop']): void {
 }
 
 /** Uses the cluster that another process runs. */
-function joinCluster({ dataDir, url }: Owner, { service }: Options, host: Host): LocalCluster {
-  const fact = `the cluster in ${dataDir} already serves "${service}"`
+function joinCluster(owner: Owner, { service }: Options, host: Host): LocalCluster {
+  const { url } = owner
+  const fact = describeOwner(owner, service)
   if (!url || !host.canJoin)
     throw new OptionError(`${fact}. Use it, stop it, or change "service" in this app's binding.`)
   process.stderr.write(
@@ -163,21 +171,33 @@ function joinCluster({ dataDir, url }: Owner, { service }: Options, host: Host):
   return { url, stop }
 }
 
-/**
- * Returns the service to register, if any. Every local process can call a registered service as any
- * user, so a cluster that checks credentials is not registered.
- */
-function allowedService(
-  { service, tls }: Options,
+function describeOwner({ dataDir }: Owner, service: string | undefined): string {
+  return `the cluster in ${dataDir} already serves "${service}"`
+}
+
+/** Reserves the service's name, or returns its owner. Returns undefined if bindings are off. */
+async function claimBinding(
+  { service, isServiceOptional, dataDir, tls }: Options,
   env: Readonly<Record<string, string>>,
-): string | undefined {
-  const checksCertificates = tls?.clientCertAuth || tls?.trustedCa !== undefined
-  if (service === undefined || !('QUORATE_ROOT_PASSWORD' in env || checksCertificates))
-    return service
-  process.stderr.write(
-    'quorate: service bindings are off, because they would bypass the root password or client certificates\n',
-  )
-  return undefined
+) {
+  if (service === undefined) return undefined
+  const turnOff = (reason: string) =>
+    void process.stderr.write(`quorate: service bindings are off, because ${reason}\n`)
+  // Every local process can call a registered service as any user.
+  if ('QUORATE_ROOT_PASSWORD' in env || tls?.clientCertAuth || tls?.trustedCa !== undefined)
+    return turnOff('they would bypass the root password or client certificates')
+  try {
+    const wrangler = findWrangler(process.cwd())
+    const claim = await claimService(service, dataDir)
+    if ('owner' in claim && isServiceOptional)
+      return turnOff(
+        `${describeOwner(claim.owner, service)}. Apps keep using that cluster. For this one, pass --service with another name.`,
+      )
+    return { ...claim, service, wrangler }
+  } catch (error) {
+    if (!isServiceOptional) throw error
+    return turnOff(`their setup failed: ${Object(error).message}`)
+  }
 }
 
 /** Starts fault injection and, in strict mode, the memory limit. */

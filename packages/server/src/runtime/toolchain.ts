@@ -38,8 +38,8 @@ const here = dirname(fileURLToPath(import.meta.url))
 export function findTool(tool: Tool, from: string): string | undefined {
   const folder = findPackage(tool, from)
   if (folder === undefined) return undefined
-  const { version } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
-  if (OLDEST[tool].localeCompare(version, 'en', { numeric: true }) <= 0) return folder
+  const { version } = manifestIn(folder)
+  if (isAtLeast(version, OLDEST[tool])) return folder
   const vitest =
     tool === '@cloudflare/vitest-pool-workers'
       ? ' It needs Vitest 4.1, and cloudflareTest() instead of defineWorkersConfig().'
@@ -48,6 +48,26 @@ export function findTool(tool: Tool, from: string): string | undefined {
     `Quorate needs ${tool} ${OLDEST[tool]} or later, but ${folder} is version ${version}`,
     `Install ${tool}@latest with your package manager.${vitest}`,
   )
+}
+
+/** Throws a ToolchainError if the project's Wrangler is too old, or needs a newer Node.js. */
+export function checkWrangler(dir: string): void {
+  const folder = findTool('wrangler', dir)
+  if (folder === undefined) return
+  const [, oldest = '0'] = /^>=\s*([\d.]+)$/.exec(manifestIn(folder).engines?.node) ?? []
+  if (isAtLeast(process.versions.node, oldest)) return
+  throw new ToolchainError(
+    `Wrangler needs Node.js ${oldest} or later, but this is ${process.versions.node}`,
+    `Update Node.js, or give this project its own: npm install --save-dev node@${manifest.devDependencies.node}`,
+  )
+}
+
+function manifestIn(folder: string) {
+  return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
+}
+
+function isAtLeast(version: string, oldest: string): boolean {
+  return oldest.localeCompare(version, 'en', { numeric: true }) <= 0
 }
 
 /**

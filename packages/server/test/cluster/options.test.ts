@@ -17,7 +17,8 @@ const defaults = {
   front: true,
   entry,
   verbose: false,
-  service: undefined,
+  service: 'quorate',
+  isServiceOptional: true,
   rtt: undefined,
   vars: {
     QUORATE_AUTO_COMPACTION_MODE: '',
@@ -38,6 +39,9 @@ const tls = { pair: null, years: 1, trustedCa: undefined, clientCertAuth: false,
 
 test.each([
   ['no options', [], {}, defaults],
+  ['a random port', [], { PORT: '0' }, { ...defaults, port: 0, service: undefined }],
+  ['--no-service', ['--no-service'], {}, { ...defaults, service: undefined }],
+  ['--service', ['--service', 'a'], {}, { ...defaults, service: 'a', isServiceOptional: false }],
   ['flags', ['--port', '3000', '--members=5'], {}, { ...defaults, port: 3000, members: 5 }],
   [
     'environment variables',
