@@ -5,11 +5,15 @@ const COLUMNS = 80
 
 /** The groups whose commands get a line each. Other commands are listed by name only. */
 const FEATURED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'Keys and values:': {
+    get: 'Read a key, or all keys with a prefix',
+    put: 'Write a key',
+    del: 'Delete keys',
+    watch: 'Print changes as they happen',
+  },
   'Configuration:': {
     'config get': 'Show a configuration, or list them',
-    'config set': 'Change fields, or try them on a few users with --rollout',
-    'config rollout': 'Show how a rollout is going, or how it ended',
-    'config history': 'Show who changed what, and why',
+    'config set': 'Validate and change fields',
     'config rollback': 'Restore earlier values',
     'config publish': 'Make the cluster enforce the schemas in quorate.config.ts',
   },
@@ -18,7 +22,6 @@ const FEATURED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     init: 'Add Quorate to the Worker in this directory',
     dev: 'Run a local cluster',
     deploy: 'Deploy Quorate to your Cloudflare account',
-    login: 'Save the URL and password of a deployment',
     doctor: 'Check your project and cluster for problems',
   },
 }
@@ -52,7 +55,6 @@ Common options:
   -e, --env <name>          Environment, such as production (default: local)
   -w, --write-out <format>  Output format, such as json or table
 
-Run "quorate help <command>" for a command's options and examples.
-Run "quorate help --all" for all commands and global options.
+Run "quorate help <command>" for details, or "quorate help --all" for more.
 `
 }

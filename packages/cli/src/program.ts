@@ -23,6 +23,12 @@ type Load = () => Promise<{ register(program: Command, loadAll: () => Promise<Co
 
 /** The commands, grouped by their heading in the help. */
 const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
+  'Keys and values:': {
+    get: () => import('./commands/get.ts'),
+    put: () => import('./commands/put.ts'),
+    del: () => import('./commands/del.ts'),
+    watch: () => import('./commands/watch.ts'),
+  },
   'Configuration:': {
     config: () => import('./commands/config.ts'),
   },
@@ -31,30 +37,22 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
     init: () => import('./commands/init.ts'),
     dev: () => import('./commands/dev.ts'),
     deploy: () => import('./commands/deploy.ts'),
-    login: () => import('./commands/login.ts'),
     doctor: () => import('./commands/doctor.ts'),
   },
-  'Keys and values:': {
-    get: () => import('./commands/get.ts'),
-    put: () => import('./commands/put.ts'),
-    del: () => import('./commands/del.ts'),
-    watch: () => import('./commands/watch.ts'),
+  'Coordination:': {
     txn: () => import('./commands/txn.ts'),
-    settle: () => import('./commands/settle.ts'),
     lease: () => import('./commands/lease.ts'),
-    compaction: () => import('./commands/compaction.ts'),
+    lock: () => import('./commands/lock.ts'),
+    elect: () => import('./commands/elect.ts'),
+    settle: () => import('./commands/settle.ts'),
   },
-  'Browsing and history:': {
+  'Data tools:': {
     ls: () => import('./commands/ls.ts'),
     tail: () => import('./commands/tail.ts'),
     history: () => import('./commands/history.ts'),
     rollback: () => import('./commands/rollback.ts'),
     export: () => import('./commands/export.ts'),
     import: () => import('./commands/import.ts'),
-  },
-  'Locks and elections:': {
-    lock: () => import('./commands/lock.ts'),
-    elect: () => import('./commands/elect.ts'),
   },
   'Clusters:': {
     clusters: () => import('./commands/clusters.ts'),
@@ -63,6 +61,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
     endpoint: () => import('./commands/endpoint.ts'),
     'move-leader': () => import('./commands/move-leader.ts'),
     alarm: () => import('./commands/alarm.ts'),
+    compaction: () => import('./commands/compaction.ts'),
     defrag: () => import('./commands/defrag.ts'),
     'cache-lifetime': () => import('./commands/cache-lifetime.ts'),
     upgrade: () => import('./commands/upgrade.ts'),
@@ -70,7 +69,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
     fault: () => import('./commands/fault.ts'),
     etcd: () => import('./commands/etcd.ts'),
   },
-  'Backup and migration:': {
+  'Backups:': {
     backup: () => import('./commands/backup.ts'),
     restore: () => import('./commands/restore.ts'),
     rebuild: () => import('./commands/rebuild.ts'),
@@ -79,6 +78,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
     migrate: () => import('./commands/migrate.ts'),
   },
   'Authentication:': {
+    login: () => import('./commands/login.ts'),
     logout: () => import('./commands/logout.ts'),
     auth: () => import('./commands/auth.ts'),
     user: () => import('./commands/user.ts'),

@@ -8,7 +8,7 @@ const program = await programWith()
 const names = program.commands.map((command) => command.name())
 
 test.each([[['--help']], [['-h']], [['help']], [[]]])(
-  'quorate %j fits on one screen and starts with configuration',
+  'quorate %j fits on one screen and starts with the store and configuration',
   async (args) => {
     const { out, code } = await quorate(args)
     const lines = out.trimEnd().split('\n')
@@ -16,7 +16,7 @@ test.each([[['--help']], [['-h']], [['help']], [[]]])(
     expect(lines.length).toBeLessThanOrEqual(40)
     expect(lines.filter((line) => line.length > 80)).toEqual([])
     const headings = out.match(/(?<=^ *)[A-Z][a-z ]+:/gm) ?? []
-    expect(headings.slice(0, 2)).toEqual(['Usage:', 'Configuration:'])
+    expect(headings.slice(0, 3)).toEqual(['Usage:', 'Keys and values:', 'Configuration:'])
     expect(headings).toEqual([...new Set(headings)])
     expect(out).toContain('quorate help --all')
   },
@@ -24,7 +24,7 @@ test.each([[['--help']], [['-h']], [['help']], [[]]])(
 
 test('the overview names every command, and only commands and options that exist', async () => {
   const { out } = await quorate(['--help'])
-  const section = out.slice(out.indexOf('Configuration:'), out.indexOf('Common options:'))
+  const section = out.slice(out.indexOf('Keys and values:'), out.indexOf('Common options:'))
   const withoutDescriptions = section.replace(/(?<=[a-z]) {2,}[A-Z].*/g, '')
   const listed = withoutDescriptions.match(/(?<=^ {2}|: {2,}|, |^ {3,})[a-z][a-z-]*/gm)
   expect([...new Set(listed)].toSorted()).toEqual(names.toSorted())

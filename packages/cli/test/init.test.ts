@@ -17,6 +17,7 @@ import { withExport } from '../src/init/module.ts'
 import { programWith } from '../src/program.ts'
 import { findConfig, listAt } from '../src/project/config.ts'
 import { environmentOf } from '../src/project/environment.ts'
+import * as prompts from '../src/prompt.ts'
 
 const MODULE = `import { a } from "./a";\n\nexport default { fetch: () => new Response(a) };\n`
 
@@ -261,7 +262,7 @@ test('changes nothing unless every step can succeed', async () => {
   expect(findConfig(dir).text).toBe(MINIMAL_TOML)
   // The last new file cannot be written.
   symlinkSync('missing', join(dir, 'settings.json'))
-  await expect(init('--yes')).rejects.toThrow('Nothing was changed: EEXIST')
+  await expect(init('--config', '--yes')).rejects.toThrow('Nothing was changed: EEXIST')
   expect(findConfig(dir).text).toBe(MINIMAL_TOML)
   expect(readdirSync(dir).sort()).toEqual(['index.ts', 'settings.json', 'wrangler.toml'])
   createProject({})
@@ -299,6 +300,45 @@ const manifest = (fields: object) => ({
 const read = (dir: string, name: string) => readFileSync(join(dir, name), 'utf8')
 const DEV = 'quorate dev --'
 const PUBLISH = 'quorate config publish --'
+const scriptsIn = (dir: string) => JSON.parse(read(dir, 'package.json')).scripts
+
+test('sets up only the store, and --config adds the rest later', async () => {
+  const dir = createProject({ ...manifest({}), 'tsconfig.json': '{}' })
+  const files = [...readdirSync(dir), 'quorate-env.d.ts'].sort()
+  await init('--yes')
+  expect(readdirSync(dir).sort()).toEqual(files)
+  expect(scriptsIn(dir)).toEqual({ dev: `${DEV} wrangler dev`, deploy: 'wrangler deploy' })
+  expect(printed()).toContain('Use the store in index.ts:')
+  expect(printed()).not.toMatch(/zod|schema/i)
+  expect(await projectFindings(dir)).toMatchObject([{ state: 'passed' }])
+  await init('--config', '--yes')
+  expect(readdirSync(dir).sort()).toEqual([...files, 'quorate.config.ts', 'settings.json'].sort())
+  expect(scriptsIn(dir).deploy).toBe(`${PUBLISH} wrangler deploy`)
+})
+
+test.each([true, false])('the answer %s decides whether it adds a definition', async (answer) => {
+  const dir = createProject(manifest({}))
+  vi.spyOn(prompts, 'confirm').mockResolvedValueOnce(answer).mockResolvedValueOnce(true)
+  await init()
+  expect(readdirSync(dir).includes('quorate.config.js')).toBe(answer)
+})
+
+test('doctor reports a definition that no script publishes, and init fixes that', async () => {
+  const dir = createProject(manifest({}))
+  await init('--yes')
+  writeFileSync(join(dir, 'quorate.config.js'), '')
+  expect(await projectFindings(dir)).toMatchObject([
+    { state: 'passed' },
+    { state: 'warning', advice: 'Run: quorate init' },
+  ])
+  await init('--yes')
+  expect(await projectFindings(dir)).toMatchObject([{ state: 'passed' }])
+})
+
+test("--config does not take Wrangler's file", async () => {
+  createProject(manifest({}))
+  await expect(init('--config', 'wrangler.toml', '--yes')).rejects.toThrow('too many arguments')
+})
 
 test.each([
   ['dev', 'wrangler dev', `${DEV} wrangler dev`],
@@ -324,7 +364,7 @@ test.each([
 ])('changes the script %s from "%s" to "%s", once', async (name, before, after) => {
   const scripts = { dev: 'wrangler dev', deploy: 'wrangler deploy', [name]: before }
   const dir = createProject(manifest({ scripts, dependencies: { zod: '4' } }))
-  await init('--yes')
+  await init('--config', '--yes')
   const wrapped = {
     dev: `${DEV} wrangler dev`,
     deploy: `${PUBLISH} wrangler deploy`,
@@ -346,7 +386,7 @@ test.each([
   ['deploy:qa', 'CLOUDFLARE_ENV=qa vite build && wrangler deploy'],
 ])('says what to add to the script %s: %s', async (name, text) => {
   const dir = createProject(manifest({ scripts: { [name]: text } }))
-  await init('--yes')
+  await init('--config', '--yes')
   expect(JSON.parse(read(dir, 'package.json')).scripts[name]).toBe(text)
   expect(printed().match(/Edit the script "\S+"/g)).toEqual([`Edit the script "${name}"`])
 })
@@ -356,7 +396,7 @@ test.each([
   ['start', 'npm run build && npx wrangler dev -r --port 1'],
 ])('leaves the script %s, which uses the deployed cluster: %s', async (name, text) => {
   const dir = createProject(manifest({ scripts: { [name]: text } }))
-  await init('--yes')
+  await init('--config', '--yes')
   expect(JSON.parse(read(dir, 'package.json')).scripts[name]).toBe(text)
   expect(printed().match(/\w+ (the )?script "\S+" \w+/g)).toEqual([`The script "${name}" has`])
 })
@@ -375,7 +415,7 @@ test.each([
   const scripts = { 'deploy:qa': 'wrangler deploy --env qa', 'deploy:live': live }
   const toml = `${MINIMAL_TOML}[env.qa]\n[env.prod]\n`
   const dir = createProject({ ...manifest({ scripts }), 'wrangler.toml': toml })
-  await init('--yes')
+  await init('--config', '--yes')
   expect(JSON.parse(read(dir, 'package.json')).scripts.deploy).toBe(added)
   expect(printed().match(/(?<=npm run )deploy.*/g)).toEqual(['deploy:qa', ...advised])
 })
@@ -384,7 +424,7 @@ test.each(['{}', '{\n\t}'])('adds a member to the generated interface %j', async
   const types = (text: string) =>
     `// Generated by Wrangler\ndeclare namespace Cloudflare {\n\tinterface Env ${text}\n}\n`
   const dir = createProject({ ...manifest({}), 'tsconfig.json': '{}', 'env.d.ts': types(body) })
-  await init('--yes')
+  await init('--config', '--yes')
   expect(read(dir, 'env.d.ts')).toBe(
     types("{\n\t\tQUORATE: import('@quorate/client').Binding;\n\t}"),
   )
@@ -392,7 +432,7 @@ test.each(['{}', '{\n\t}'])('adds a member to the generated interface %j', async
 
 test('ignores a script that is not a string, such as a comment', async () => {
   const dir = createProject(manifest({ scripts: { '//': ['A comment'] } }))
-  await init('--yes')
+  await init('--config', '--yes')
   expect(JSON.parse(read(dir, 'package.json')).scripts).toEqual({
     '//': ['A comment'],
     dev: `${DEV} wrangler dev`,
@@ -406,7 +446,7 @@ test('adds no deploy script that would skip the build, and no second cluster', a
     ...files,
     'vite.config.ts': "import { quorate } from 'quorate/vite'",
   })
-  await init('--yes')
+  await init('--config', '--yes')
   expect(read(dir, 'package.json')).toBe(files['package.json'])
   expect(printed().match(/Add the script "\S+"/g)).toEqual(['Add the script "deploy"'])
 })
@@ -428,7 +468,7 @@ test.each([
   [undefined, 'zod/v4', 'npm install zod'],
 ])('with Zod %s, the definition imports %s, and the advice is %s', async (zod, id, advice) => {
   const dir = createProject(manifest({ dependencies: { zod } }))
-  await init('--yes')
+  await init('--config', '--yes')
   expect(read(dir, 'quorate.config.js')).toContain(`import * as z from '${id}'\n`)
   expect(/Run: (.*)/.exec(printed())?.[1]).toBe(advice)
 })
@@ -439,7 +479,7 @@ test.each([
   ['// "rootDir": "./src",', undefined],
 ])('with %s in tsconfig.json, the note is: %s', async (option, note) => {
   createProject({ ...manifest({}), 'tsconfig.json': `{ "compilerOptions": {\n${option}\n} }` })
-  await init('--yes')
+  await init('--config', '--yes')
   expect(/Set rootDir .* because (.*)/.exec(printed())?.[1]).toBe(note)
 })
 
@@ -454,14 +494,14 @@ test('names a test pool that is too old before it asks for confirmation', async 
 
 test('takes the main module from package.json if the Wrangler file has none', async () => {
   createProject({ ...manifest({ main: 'src/index.js' }), 'wrangler.toml': 'name = "app"\n' })
-  await init('--yes')
+  await init('--config', '--yes')
   expect(printed()).toContain('Read the configuration in src/index.js:')
   expect(printed()).toContain("import { settings } from '../quorate.config.js'")
 })
 
 test('keeps a definition, and a file that only has the name of a values file', async () => {
   const dir = createProject({ ...manifest({}), 'settings.json': '[]' })
-  await init('--yes')
+  await init('--config', '--yes')
   expect(read(dir, 'settings.json')).toBe('[]')
   expect(read(dir, 'quorate.config.js')).toContain("quorateSettings = defineConfig('app/'")
   const own = createProject({ ...manifest({}), 'quorate.config.mts': 'mine' })

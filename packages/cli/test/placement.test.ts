@@ -48,7 +48,7 @@ test('init warns about QUORATE_REGIONS', async () => {
   writeFileSync(join(dir, 'index.ts'), 'export default {}\n')
   const init = async (vars: string) => {
     writeFileSync(config, `main = "index.ts"\n[vars]\n${vars}\n`)
-    return (await quorate(['init', '--embedded', '--yes', '--config', relative('', config)])).err
+    return (await quorate(['init', '--embedded', '--yes', '-c', relative('', config)])).err
   }
   expect(await init('QUORATE_REGIONS = "afr,weur,oc"')).toContain('voters may be in weur')
   expect(await init('')).not.toContain('Warning')

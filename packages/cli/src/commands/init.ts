@@ -1,5 +1,6 @@
-import { relative } from 'node:path'
+import { dirname, relative } from 'node:path'
 import type { Command } from 'commander'
+import { findProjectFile } from '../config/project.ts'
 import { toolFindings } from '../doctor/tools.ts'
 import { CommandError } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
@@ -10,12 +11,13 @@ import { planSetup } from '../init/setup.ts'
 import { show } from '../output/show.ts'
 import { paintFor, warn } from '../output/terminal.ts'
 import { APP_USER, DEFAULT_SERVICE } from '../project/binding.ts'
-import { findConfig } from '../project/config.ts'
+import { type Config, findConfig } from '../project/config.ts'
 import { confirm } from '../prompt.ts'
 import { usageError } from '../ranges.ts'
 
 interface InitOptions {
-  readonly config?: string
+  readonly config?: boolean
+  readonly wranglerConfig?: string
   readonly embedded?: boolean
   readonly service?: string | true
   readonly appUser?: string
@@ -31,18 +33,21 @@ export function register(program: Command): void {
 It adds a service binding to the top level and to every Wrangler environment, and a read-only one
 for previews. Each environment binds to a deployment of its own, such as quorate-staging.
 
-It also writes quorate.config.ts, a values file and the binding's type, and makes the dev script
-start a local cluster and the deploy script publish the schema. It keeps what already exists, and
-shows the changes for confirmation first.
+It also declares the binding's type, and makes the dev script start a local cluster. It keeps what
+already exists, and shows the changes for confirmation first.
+
+Typed configuration is optional, and you can add it later. --config writes quorate.config.ts and a
+values file, and makes the deploy script publish the schema.
 
 Each --env adds that environment if it is missing. The other options then apply only to those.`),
     )
+    .option('--config', 'add typed configuration (default: ask in a terminal)')
     .option('--embedded', 'embed the cluster in the Worker instead of using a service binding')
     .option('--service [name]', `the Worker to bind to (default: ${DEFAULT_SERVICE}[-<env>])`)
     .option('--app-user <name>', `the user that the binding acts as (default: ${APP_USER})`)
-    .option('-c, --config <file>', 'path to the wrangler configuration file')
-    .option('-y, --yes', 'skip the confirmation prompt')
-    .action(async ({ config: file, yes, ...options }: InitOptions) => {
+    .option('-c, --wrangler-config <file>', 'path to the wrangler configuration file')
+    .option('-y, --yes', 'apply the changes without any questions')
+    .action(async ({ wranglerConfig: file, yes, ...options }: InitOptions) => {
       const { embedded, service, appUser } = options
       const { clusterName, env = [] } = globalsOf(command)
       if (embedded && (service ?? appUser))
@@ -50,7 +55,9 @@ Each --env adds that environment if it is missing. The other options then apply 
       if (typeof service === 'string' && env.length > 1)
         throw usageError('--service names the deployment of one environment. Pass one --env.')
       const flags = { embedded, service, appUser, clusterName }
-      const setup = planSetup(findConfig(process.cwd(), file), env, flags)
+      const before = findConfig(process.cwd(), file)
+      const config = options.config ?? (!yes && (await asksForDefinition(before)))
+      const setup = planSetup(before, env, { ...flags, config })
       const { edits, notes } = setup
       if (edits.length > 0) {
         const paint = paintFor(process.stderr)
@@ -79,7 +86,14 @@ Each --env adds that environment if it is missing. The other options then apply 
   example(
     command,
     'quorate init',
+    'quorate init --config',
     'quorate init --env staging --env production',
     'quorate init --embedded --yes',
   )
+}
+
+/** Offers a definition to an app that has none. Returns false if there is no terminal. */
+async function asksForDefinition({ file }: Config): Promise<boolean> {
+  if (findProjectFile(dirname(file)) !== undefined) return false
+  return confirm('Also add typed configuration, for settings and feature flags?')
 }

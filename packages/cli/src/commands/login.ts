@@ -50,7 +50,7 @@ async function logIn(command: Command, url: string, env: string): Promise<void> 
   const client = await clientTo([url], { ...globals, endpoints: [url] }, { cluster })
   await client.call(Authenticate, { name: username, password })
   saveLogin({ ...key, url, service, clusterName, user: username, password, serviceToken })
-  write(`Saved the login in ${loginPath(key)}\nTo use it: quorate config get --env ${env}\n`)
+  write(`Saved the login in ${loginPath(key)}\nTo use it: quorate ls --env ${env}\n`)
 }
 
 function list(command: Command): void {

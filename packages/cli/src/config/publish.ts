@@ -133,7 +133,10 @@ async function fromProject(only: string | undefined): Promise<Source[]> {
   }
   if (sources.length > 0) return sources
   const reason = project.problem ?? `${project.file} does not define "${only}"`
-  throw new CommandError(`Nothing was published, because ${reason}.`)
+  const advice = project.file
+    ? undefined
+    : 'Add one with "quorate init --config". An app that only uses the store can remove "quorate config publish --" from its deploy script.'
+  throw new CommandError(`Nothing was published, because ${reason}.`, undefined, advice)
 }
 
 async function fromFile(prefix: string, file: string): Promise<Source> {

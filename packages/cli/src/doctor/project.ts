@@ -12,6 +12,9 @@ import {
   REGIONS,
 } from '../../../../src/cluster/regions.ts'
 import { parseReplica } from '../../../../src/cluster/replicas.ts'
+import { findProjectFile } from '../config/project.ts'
+import { readIfExists } from '../init/app.ts'
+import { PUBLISH } from '../init/scripts.ts'
 import { placementEnv } from '../placement.ts'
 import { bindingsOf, hasMembers } from '../project/binding.ts'
 import {
@@ -48,7 +51,20 @@ export async function projectFindings(
   deployment?: Deployment,
   env?: string,
 ): Promise<Finding[]> {
-  return [...(await configFindings(dir, deployment, selectedName(dir, env))), ...dataFindings(dir)]
+  return [
+    ...(await configFindings(dir, deployment, selectedName(dir, env))),
+    ...publishFindings(dir),
+    ...dataFindings(dir),
+  ]
+}
+
+/** Reports a definition that was written after `init` had set up the scripts. */
+function publishFindings(dir: string): Finding[] {
+  const manifest = readIfExists(join(dir, 'package.json')) ?? ''
+  const skipsPublish = /"deploy[":]/.test(manifest) && !manifest.includes(PUBLISH)
+  return skipsPublish && configFile(dir) !== undefined && findProjectFile(dir) !== undefined
+    ? [warning('the deploy script does not publish the configuration', 'Run: quorate init')]
+    : []
 }
 
 async function configFindings(

@@ -1,13 +1,15 @@
 /** The next steps that `quorate init` prints. */
 import { dirname, posix, relative, resolve, sep } from 'node:path'
 import { bindingsOf } from '../project/binding.ts'
-import { deployCommand, deployedEnvironments } from './app.ts'
+import { type App, deployCommand, deployedEnvironments } from './app.ts'
+import type { Definition } from './definition.ts'
 import type { Setup } from './setup.ts'
 
 const page = (path: string) => `docs/${path}.md in Quorate's repository`
 const GUIDE = page('getting-started/workers')
 const FRAMEWORKS = ['next', 'astro', '@sveltejs/kit', '@react-router/dev']
 
+const when = (condition: boolean, ...lines: string[]) => (condition ? lines : [])
 const block = (title: string, lines: readonly string[]) =>
   `${title}\n\n${lines.map((line) => line && `  ${line}`).join('\n')}`
 
@@ -18,59 +20,97 @@ export function nextSteps(setup: Setup): string[] {
   const hasPool = Object.keys(dependencies).some((name) => name.startsWith('@cloudflare/vitest-'))
   return [
     ...(missing.length > 0 ? [`Install ${missing.join(' and ')}. See ${GUIDE}.`] : []),
-    FRAMEWORKS.some((name) => name in dependencies)
-      ? `Call config.run in your framework's middleware. See ${page('guides/frameworks')}.`
-      : readStep(setup),
+    codeStep(setup),
     block('Start the app and a local cluster:', [`${manager} run dev`]),
     ...(hasPool && !setup.isEmbedded
-      ? [`Your tests now need the binding and your values. See ${page('guides/testing')}.`]
+      ? [
+          `Your tests now need the binding${setup.definition ? ' and your values' : ''}. See ${page('guides/testing')}.`,
+        ]
       : []),
     setup.isEmbedded
       ? `The first deployment needs a root password. See ${GUIDE}.`
       : deployStep(setup),
+    ...when(!setup.definition, 'To add typed configuration, run: npx quorate init --config'),
   ]
 }
 
-function readStep({ app, config: { data }, definition, isEmbedded }: Setup): string {
+function codeStep({ app, config: { data }, definition, isEmbedded }: Setup): string {
+  if (FRAMEWORKS.some((name) => name in app.dependencies)) {
+    const step = definition
+      ? "Call config.run in your framework's middleware"
+      : 'Create a client in your server code'
+    return `${step}. See ${page('guides/frameworks')}.`
+  }
   const main = resolve(app.dir, String(data.main ?? app.main ?? 'index.js'))
-  // TypeScript and bundlers resolve a .js path to the .ts file.
-  const path = relative(dirname(main), definition.file)
-    .replace(/ts$/, 'js')
-    .replaceAll(sep, posix.sep)
-  const hasHono = 'hono' in app.dependencies
-  const binding = isEmbedded ? 'quorate.binding' : `env.${bindingsOf(data)[0]?.binding}`
-  const when = (condition: boolean, ...lines: string[]) => (condition ? lines : [])
-  return block(`Read the configuration in ${relative('', main)}:`, [
+  const client = `connect(${isEmbedded ? 'quorate.binding' : `env.${bindingsOf(data)[0]?.binding}`})`
+  const code = definition ? configExample(client, definition, app, main) : storeExample(client)
+  const mount =
+    'hono' in app.dependencies
+      ? ["app.all('/quorate/*', (c) => quorate.fetch(c.req.raw))"]
+      : [
+          "if (new URL(request.url).pathname.startsWith('/quorate/'))",
+          '  return quorate.fetch(request)',
+        ]
+  const [start, handler] =
+    'hono' in app.dependencies
+      ? [code.honoApp, code.honoRoute]
+      : [['// In your fetch handler:'], code.handler]
+  return block(`${code.title} in ${relative('', main)}:`, [
     "import { env } from 'cloudflare:workers'",
     "import { connect } from '@quorate/client'",
-    ...when(hasHono, "import { withConfig } from '@quorate/client/hono'"),
     ...when(isEmbedded, "import { createQuorate } from 'quorate'"),
     ...when(isEmbedded, "import { dashboard } from 'quorate/dashboard'"),
-    `import { ${definition.name} } from '${path.startsWith('.') ? '' : './'}${path}'`,
+    ...code.imports,
     '',
     ...when(isEmbedded, "const quorate = createQuorate(env, { path: '/quorate', dashboard })"),
-    `const config = connect(${binding}).config(${definition.name})`,
+    code.declaration,
     '',
-    ...(hasHono
-      ? [
-          ...when(app.tsconfig !== undefined, `// If you have your own Env type, see ${GUIDE}.`),
-          "const app = new Hono().use(withConfig(config, (c) => c.req.header('cf-connecting-ip')))",
-          ...when(isEmbedded, "app.all('/quorate/*', (c) => quorate.fetch(c.req.raw))"),
-          "app.get('/example', (c) => c.json(c.var.config))",
-        ]
-      : [
-          '// In your fetch handler:',
-          ...when(isEmbedded, "if (new URL(request.url).pathname.startsWith('/quorate/'))"),
-          ...when(isEmbedded, '  return quorate.fetch(request)'),
-          "return config.run(request.headers.get('cf-connecting-ip'), (values) => Response.json(values))",
-        ]),
+    ...start,
+    ...when(isEmbedded, ...mount),
+    ...handler,
   ])
 }
 
-function deployStep({ app, config }: Setup): string {
+function storeExample(client: string) {
+  const handler = [
+    "await q.put('greeting', 'Hello')",
+    "return new Response(await q.get('greeting').text())",
+  ]
+  return {
+    title: 'Use the store',
+    imports: [],
+    declaration: `const q = ${client}`,
+    handler,
+    honoApp: [],
+    honoRoute: ["app.get('/example', async () => {", ...handler.map((line) => `  ${line}`), '})'],
+  }
+}
+
+function configExample(client: string, { file, name }: Definition, app: App, main: string) {
+  // TypeScript and bundlers resolve a .js path to the .ts file.
+  const path = relative(dirname(main), file).replace(/ts$/, 'js').replaceAll(sep, posix.sep)
+  return {
+    title: 'Read the configuration',
+    imports: [
+      ...when('hono' in app.dependencies, "import { withConfig } from '@quorate/client/hono'"),
+      `import { ${name} } from '${path.startsWith('.') ? '' : './'}${path}'`,
+    ],
+    declaration: `const config = ${client}.config(${name})`,
+    handler: [
+      "return config.run(request.headers.get('cf-connecting-ip'), (values) => Response.json(values))",
+    ],
+    honoApp: [
+      ...when(app.tsconfig !== undefined, `// If you have your own Env type, see ${GUIDE}.`),
+      "const app = new Hono().use(withConfig(config, (c) => c.req.header('cf-connecting-ip')))",
+    ],
+    honoRoute: ["app.get('/example', (c) => c.json(c.var.config))"],
+  }
+}
+
+function deployStep({ app, config, definition }: Setup): string {
   const names = deployedEnvironments(config)
   return block(
-    'Deploy Quorate once, and then your app. Use its script in CI too, to publish the schema:',
+    `Deploy Quorate once, and then your app${definition ? '. Use its script in CI too, to publish the schema' : ''}:`,
     [
       ...names.map((name) => `npx quorate deploy${name && ` --env ${name}`}`),
       ...names.map((name) => deployCommand(app, name)),

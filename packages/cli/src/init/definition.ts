@@ -17,13 +17,19 @@ export interface Definition extends Changes {
 const NAMES = ['settings', 'quorateSettings']
 const VALUES = { banner: 'Welcome', checkout: true }
 
-export function planDefinition(app: App, { data }: Config): Definition {
+/** Returns the app's own definition. If it has none, plans one only if `isWanted` is set. */
+export function planDefinition(
+  app: App,
+  { data }: Config,
+  isWanted = false,
+): Definition | undefined {
   const existing = findProjectFile(app.dir)
   if (existing !== undefined) {
     const source = readFileSync(existing, 'utf8')
     const [, name = 'settings'] = /export\s+const\s+(\w+)\s*=\s*defineConfig/.exec(source) ?? []
     return { file: existing, name, edits: [], notes: [] }
   }
+  if (!isWanted) return undefined
   // The CLI would store the contents of an unrelated file with that name.
   const name = NAMES.find((name) => !existsSync(join(app.dir, `${name}.json`)))
   if (name === undefined)

@@ -20,6 +20,9 @@ interface Rule {
   readonly initial: string | undefined
 }
 
+/** The command that publishes a project's definitions. */
+export const PUBLISH = 'quorate config publish'
+
 /** A command starts the script or follows an operator, and may have variables before it. */
 const START = String.raw`(?<=^|&&|;)(\s*(?:\w+=\S*\s+)*)`
 const NPX = '(?:npx |bunx )?'
@@ -28,7 +31,11 @@ const QUOTED = /"(?:\\.|[^"\\])*"|'[^']*'/g
 const BEFORE = /\bcd\s|\bCLOUDFLARE_ENV=|\s--mode\b/
 const AFTER = /^[^&;|]*\s(-c|--config|--cwd|--name)\b/
 
-export function planScripts(app: App, config: Config, isEmbedded: boolean): Changes {
+export function planScripts(
+  app: App,
+  config: Config,
+  { isEmbedded, hasDefinition }: { readonly isEmbedded: boolean; readonly hasDefinition: boolean },
+): Changes {
   const { manifest, dir } = app
   // The CLI reads only the configuration that Wrangler finds by itself.
   const canEdit = manifest !== undefined && configFile(dir) === config.file
@@ -38,7 +45,8 @@ export function planScripts(app: App, config: Config, isEmbedded: boolean): Chan
       `The script "${name}" has --remote, so it uses the deployed cluster. For a local one, remove that flag and run this again.`,
   )
   let after = manifest ?? ''
-  for (const rule of [...devRules(app, isEmbedded), deployRule(app, config)]) {
+  const deploy = deployRule(app, config)
+  for (const rule of [...devRules(app, isEmbedded), ...(hasDefinition ? [deploy] : [])]) {
     const scripts = Object.entries({ [rule.name]: rule.initial, ...app.scripts })
     const planned = scripts.flatMap(([name, text]) =>
       rule.names.test(name) && text !== undefined && !remote.includes(name)
@@ -57,6 +65,11 @@ export function planScripts(app: App, config: Config, isEmbedded: boolean): Chan
       notes.push(
         `${name in app.scripts ? 'Edit' : 'Add'} the script "${name}" yourself. Put "${rule.wrapper}" before the command that ${rule.name === 'dev' ? 'starts' : 'deploys'} the Worker.`,
       )
+  }
+  // Without a definition there is nothing to publish, so any deploy script will do.
+  if (!hasDefinition && !('deploy' in app.scripts) && !hasOwnDeployScripts(app, config)) {
+    if (canEdit && deploy.initial) after = setInJSON(after, ['scripts', 'deploy'], deploy.initial)
+    else notes.push('Add the script "deploy" yourself, with the commands that deploy the Worker.')
   }
   const file = join(dir, 'package.json')
   return { edits: canEdit && after !== manifest ? [{ file, before: manifest, after }] : [], notes }
@@ -81,14 +94,18 @@ function devRules(app: App, isEmbedded: boolean): Rule[] {
   ]
 }
 
+function hasOwnDeployScripts(app: App, config: Config): boolean {
+  return deployedEnvironments(config).every((name) => deployScript(app, name))
+}
+
 function deployRule(app: App, config: Config): Rule {
   // A new script would lack the flags of the app's own ones.
-  const hasOwn = deployedEnvironments(config).every((name) => deployScript(app, name))
+  const hasOwn = hasOwnDeployScripts(app, config)
   return {
     name: 'deploy',
     names: /^deploy(:|$)/,
     commands: `${NPX}(?:wrangler|opennextjs-cloudflare) deploy`,
-    wrapper: 'quorate config publish --',
+    wrapper: `${PUBLISH} --`,
     initial: hasOwn || 'build' in app.scripts ? undefined : 'wrangler deploy',
   }
 }

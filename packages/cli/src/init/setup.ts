@@ -16,13 +16,16 @@ import { typeEdits } from './types.ts'
 
 export interface SetupFlags extends ServiceFlags {
   readonly embedded?: boolean | undefined
+  /** Whether to write a definition if the app has none. */
+  readonly config?: boolean
 }
 
 export interface Setup extends Changes {
   readonly app: App
   /** The Wrangler configuration after the edits. */
   readonly config: Config
-  readonly definition: Definition
+  /** Undefined if the app uses only the store. */
+  readonly definition: Definition | undefined
   /** Whether the top level, which local development uses, embeds its cluster. */
   readonly isEmbedded: boolean
 }
@@ -64,13 +67,13 @@ export function planSetup(before: Config, selected: readonly string[], flags: Se
 
   const app = readApp(dirname(config.file))
   const isEmbedded = embedsCluster(config, '') === true
-  const definition = planDefinition(app, config)
-  const scripts = planScripts(app, config, isEmbedded)
+  const definition = planDefinition(app, config, flags.config)
+  const scripts = planScripts(app, config, { isEmbedded, hasDefinition: definition !== undefined })
   const { file, text: after } = config
   const edits = [
     ...(after === before.text ? [] : [{ file, before: before.text, after }]),
     ...embeddedEdits(config),
-    ...definition.edits,
+    ...(definition?.edits ?? []),
     ...typeEdits(app, config),
     ...scripts.edits,
   ]
@@ -80,7 +83,7 @@ export function planSetup(before: Config, selected: readonly string[], flags: Se
       const missing = describeUninherited(config, name)
       return missing ? `env.${name} does not inherit ${missing}. ${addThem(config)}` : []
     })
-  const notes = [...definition.notes, ...lacking, ...scripts.notes]
+  const notes = [...(definition?.notes ?? []), ...lacking, ...scripts.notes]
   return { app, config, definition, isEmbedded, edits, notes }
 }
 
