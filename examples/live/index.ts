@@ -13,7 +13,10 @@ async function* settingEvents(signal: AbortSignal): AsyncGenerator<Uint8Array> {
   const settings = await q.getAll({ prefix: 'config/' })
   for (const entry of settings) yield encodeEvent(entry.key, entry.text())
   const startRevision = settings.revision + 1n
-  for await (const { key, entry } of q.watch({ prefix: 'config/' }, { startRevision, signal }))
+  for await (const { key, entry } of await q.watch(
+    { prefix: 'config/' },
+    { startRevision, signal },
+  ))
     yield encodeEvent(key, entry?.text() ?? null)
 }
 

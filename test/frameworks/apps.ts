@@ -48,7 +48,7 @@ const checks = {
   },
   async watch() {
     const { revision } = await q.put('watched', 'seen')
-    for await (const { entry } of q.watch('watched', { startRevision: revision })) return entry.text()
+    for await (const { entry } of await q.watch('watched', { startRevision: revision })) return entry.text()
   },
 }
 

@@ -91,7 +91,7 @@ const PACKAGE_EXCEPTIONS = [
   // etcd sends no reason. The last test checks the texts that these two lines look up.
   'Object.entries(ETCD_TEXTS).find(',
   'text !== undefined && error.message.includes(text)',
-  // `isRejection`, in the cache and in the HTTP transport. If an error has no reason, only its
+  // `isRejection`, in the client's errors and in the HTTP transport. If an error has no reason, only its
   // prefix shows that it comes from the cluster and not from a proxy.
   '/^(etcdserver|auth|quorate): /',
   "message.startsWith('etcdserver: ')",

@@ -8,8 +8,7 @@ interface Env {
 export default {
   async fetch(_: Request, env: Env): Promise<Response> {
     const q = connect(env.QUORATE)
-    const watcher = q.watch('flag')
-    await watcher.started
+    const watcher = await q.watch('flag')
     await q.put('flag', 'on')
     const read = await q.get('flag').text()
     for await (const { entry } of watcher) return Response.json({ read, watched: entry?.text() })

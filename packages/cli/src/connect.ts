@@ -1,6 +1,7 @@
 /** Creates clients from the global flags. */
 import { readFileSync } from 'node:fs'
 import { type Client, type ConnectOptions, connect as connectTo } from '@quorate/client'
+import { trimApiKey } from '@quorate/client/internal'
 import type { Command } from 'commander'
 import { CommandError, EXIT, fileError } from './errors.ts'
 import { fetchWith, type TLS } from './fetch.ts'
@@ -150,7 +151,7 @@ export function resolveCredentials(globals: Globals): Promise<Credentials> {
 async function readCredentials(globals: Globals): Promise<Credentials> {
   const { user, password, apiKey, authJwtToken } = globals
   if (authJwtToken !== undefined) return { token: authJwtToken }
-  if (user === undefined) return apiKey === undefined ? {} : { apiKey: apiKey.trim() }
+  if (user === undefined) return apiKey === undefined ? {} : { apiKey: trimApiKey(apiKey) }
   const [, name = user, inlinePassword] =
     password === undefined ? (/^(.*?):(.*)$/s.exec(user) ?? []) : []
   if (password !== undefined || inlinePassword !== undefined)

@@ -54,7 +54,7 @@ async function findDeletions(
   until: bigint,
   since = 1n,
 ): Promise<Deletions> {
-  const watcher = client.watch(key, { startRevision: since, only: 'delete' })
+  const watcher = await client.watch(key, { startRevision: since, only: 'delete' })
   // Without a WebSocket there are no progress requests, so treat silence as the end of the history.
   const silence = setTimeout(() => watcher.close(), 3000)
   const deletions: bigint[] = []

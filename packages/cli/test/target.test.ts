@@ -11,6 +11,9 @@ import { howToContinue } from '../src/rollout/follow.ts'
 import { beforeCommand } from '../src/target.ts'
 import { quorate, serve } from './run.ts'
 
+const KEY = `qk_1_${'a'.repeat(64)}`
+const FLAG_KEY = `qk_1_${'b'.repeat(64)}`
+
 let dir = ''
 
 beforeEach(() => {
@@ -123,7 +126,7 @@ test('in an app without environments, staging never reaches production', async (
   enterProject('app', bound('q'))
   await logIn(url, 'production')
   expect(await run('put a 1 --env staging')).toEqual(failure('no saved login for staging'))
-  setVariables({ QUORATE_ENDPOINTS: url, QUORATE_API_KEY: 'key' })
+  setVariables({ QUORATE_ENDPOINTS: url, QUORATE_API_KEY: KEY })
   expect(await run('put a 1 --env staging')).toEqual(failure('no saved login for staging'))
   expect(puts()).toEqual([])
 })
@@ -148,7 +151,7 @@ test('QUORATE_ENDPOINTS stands in for a login only in CI, for the right deployme
   enterProject('app')
   setVariables({ QUORATE_ENDPOINTS: staging.url })
   expect(await run('put a 1 --env staging')).toEqual(failure('only with QUORATE_API_KEY'))
-  setVariables({ QUORATE_API_KEY: 'key' })
+  setVariables({ QUORATE_API_KEY: KEY })
   expect(await run('put a 1 --env production')).toEqual(failure('not production, but staging'))
   expect((await run('put a 1 --env staging')).err).toBe(`Target: staging (${staging.url})\n`)
   await logIn(production.url, 'production')
@@ -182,16 +185,16 @@ test.each([
 })
 
 test.each([
-  [{}, '', 'key'],
-  [{ QUORATE_API_KEY: 'key\n' }, '', 'key'],
+  [{}, '', KEY],
+  [{ QUORATE_API_KEY: `${KEY}\n` }, '', KEY],
   [{ QUORATE_USER: 'ann:pw' }, '', 't'],
-  [{ QUORATE_USER: 'ann:pw' }, ' --api-key flag', 'flag'],
+  [{ QUORATE_USER: 'ann:pw' }, ` --api-key ${FLAG_KEY}`, FLAG_KEY],
   [{ CLOUDFLARE_ENV: 'prod' }, '', 't'],
-  [{ CLOUDFLARE_ENV: 'prod' }, ' --api-key flag', 'flag'],
+  [{ CLOUDFLARE_ENV: 'prod' }, ` --api-key ${FLAG_KEY}`, FLAG_KEY],
 ])('with QUORATE_API_KEY, %j and %j, the credential is %j', async (variables, flags, expected) => {
   const { url, requests } = await server()
   await logIn(url, 'prod')
-  setVariables({ QUORATE_API_KEY: 'key', QUORATE_ENDPOINTS: url, ...variables })
+  setVariables({ QUORATE_API_KEY: KEY, QUORATE_ENDPOINTS: url, ...variables })
   expect((await run(`get a${flags}`)).code).toBe(0)
   expect(requests.at(-1)?.authorization).toBe(expected)
 })

@@ -39,7 +39,7 @@ The exports of \`@quorate/client/testing\`. For an introduction, see the
 
 /** Internal members, which are left out of the page. */
 const INTERNAL =
-  /^(TransactionContext\.commit|(\w+\.)?(constructor|static|request|result|open|load|follow|entriesOf|idOf|#private))$/
+  /^(TransactionContext\.commit|(\w+\.)?(constructor|static|request|result|open|start|entriesOf|idOf|#private))$/
 
 /** Returns the page as Markdown. `dist` is the directory with the type declarations. */
 export function generate(dist: string): string {

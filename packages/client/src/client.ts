@@ -52,7 +52,7 @@ import { KeyIterator, type ListOptions } from './kv/list.ts'
 import * as op from './kv/operations.ts'
 import { stm, type TransactionContext } from './kv/stm.ts'
 import { CONDITION, type CommitOptions, type RunOperation, Transaction } from './kv/transaction.ts'
-import { Watcher, type WatchOptions } from './kv/watch.ts'
+import { startWatch, type Watcher, type WatchOptions } from './kv/watch.ts'
 import type { Caller, CallOptions, ReadOptions } from './transport/caller.ts'
 import type { Listener, Stream } from './transport/transport.ts'
 
@@ -60,7 +60,7 @@ import type { Listener, Stream } from './transport/transport.ts'
 export interface WriteOptions extends CommitOptions {
   /**
    * A condition from `op.compare()` or `lock.guard()`. If it is false, the write is not applied and
-   * the call rejects with code `FAILED_PRECONDITION`.
+   * the call rejects with code `FAILED_PRECONDITION` and reason `conditionFailed`.
    */
   readonly if?: op.Condition | undefined
 }
@@ -271,20 +271,29 @@ export class Client {
   }
 
   /**
-   * Watches a key or a range for changes, starting now or at `startRevision`. After a lost
-   * connection or a member failure, the watch resumes without missing or repeating a change. See
-   * `Watcher` for the errors that end a watch.
+   * Watches a key or a range for changes. Resolves when the watch is active: it then delivers every
+   * later change, by any client, once and in order. After a lost connection or a member failure, it
+   * resumes by itself. Rejects if it cannot start within the client's `timeout`. See `Watcher` for
+   * the errors that end a watch.
    *
    * ```ts
-   * for await (const { key, entry } of q.watch({ prefix: 'flags/' })) {
+   * for await (const { key, entry } of await q.watch({ prefix: 'flags/' })) {
    *   if (entry === null) flags.delete(key)
    *   else flags.set(key, entry.text())
    * }
    * ```
    */
-  watch(keys: Bytes | Range, options: WatchOptions = {}): Watcher {
+  watch(keys: Bytes | Range, options: WatchOptions = {}): Promise<Watcher> {
     check('watch', arguments, { keys: KEYS, options: WATCH_OPTIONS })
-    return new Watcher(this.#caller, this.#space, keys, options)
+    const starting = startWatch(this.#caller, this.#space, keys, options)
+    const onMissingAwait = (): never => {
+      starting.then(
+        (watcher) => watcher.close(),
+        () => {},
+      )
+      return invalid('watch: missing await. Use for await (const change of await q.watch(key))')
+    }
+    return Object.assign(starting, { [Symbol.asyncIterator]: onMissingAwait })
   }
 
   /**
@@ -303,8 +312,7 @@ export class Client {
       options: settings({ signal: SIGNAL, onChange: FUNCTION }),
     })
     const mirror = new Mirror(this.#caller, this.#space, prefix, options)
-    await mirror.load()
-    void mirror.follow()
+    await mirror.start()
     return mirror
   }
 
@@ -589,7 +597,9 @@ export class Client {
     const guarded = this.txn().if(options.if).then(operation)
     const { succeeded, results } = await this.#run(guarded, options)
     if (succeeded) return results[0]
-    throw new QuorateError('FAILED_PRECONDITION', "the write's condition is false")
+    throw new QuorateError('FAILED_PRECONDITION', "the write's condition is false", {
+      reason: 'conditionFailed',
+    })
   }
 }
 

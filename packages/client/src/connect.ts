@@ -14,6 +14,8 @@ import {
   object,
   optional,
   STRING,
+  trimApiKey,
+  trimToken,
 } from './base/check.ts'
 import { type Bytes, KeySpace, toBytes } from './base/keys.ts'
 import { Client } from './client.ts'
@@ -124,12 +126,12 @@ export function connect(
   const isBound = usesBinding(target)
   if (isBound) check('connect', arguments, { binding: () => {}, options: BINDING_OPTIONS })
   else check('connect', arguments, { options: CONNECT_OPTIONS })
-  const options: ConnectOptions = isBound ? bindingOptions : target
+  const options: ConnectOptions = isBound ? bindingOptions : trimCredentials(target)
   const { prefix = '', timeout = 15_000, heartbeat = 30_000 } = options
   const transports = isBound
     ? [new BindingTransport(() => resolveBinding(target), heartbeat, bindingOptions.near)]
     : createTransports(target, heartbeat)
-  const scope = isBound ? async () => scopeOfBinding(resolveBinding(target)) : scopeOf(target)
+  const scope = isBound ? async () => scopeOfBinding(resolveBinding(target)) : scopeOf(options)
   return new Client(new Caller(transports, options, timeout, scope), new KeySpace(toBytes(prefix)))
 }
 
@@ -138,6 +140,14 @@ function usesBinding(target: unknown): target is Binding | (() => Binding) {
   if (isPlain(target)) return isBinding(target)
   if (typeof target !== 'function') BINDING(target, 'connect: the first argument')
   return true
+}
+
+function trimCredentials({ apiKey, token, ...options }: ConnectOptions): ConnectOptions {
+  return {
+    ...options,
+    apiKey: apiKey === undefined ? apiKey : trimApiKey(apiKey),
+    token: typeof token === 'string' ? trimToken(token) : token,
+  }
 }
 
 function scopeOf(options: ConnectOptions): Scope {

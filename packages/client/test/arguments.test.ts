@@ -198,7 +198,7 @@ test('conditions, operations and other settings are validated', async () => {
     ...[() => op.put('k', 'v', untyped({ if: condition })), () => q.get(untyped({ prefix: 'a' }))],
     ...[() => q.get('k', { consistency: untyped('strong') }), () => q.stm(untyped(undefined))],
     ...[() => q.getAll(untyped('flags/')), () => op.getAll('k', { sort: untyped('name') })],
-    ...[() => q.watch('k', { only: untyped('PUT') }), () => q.lock('k', { lease: untyped(7n) })],
+    ...[() => q.watch('k', { only: untyped('PUT') }), () => q.lock('k', untyped({ lease: 7n }))],
     ...[
       () => q.cached('k', { maxStale: 1, fallback: {} }),
       () => q.cached('k', { fallback: untyped([]) }),

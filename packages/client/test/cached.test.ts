@@ -39,7 +39,7 @@ function cluster(initial: string) {
   }
   vi.stubGlobal('fetch', async (url: string, { body }: RequestInit): Promise<Response> => {
     if (url.endsWith('/authenticate')) return Response.json({ token: 'token' })
-    if (url.endsWith('/version')) return Response.json({})
+    if (url.endsWith('/version')) return Response.json({ etcdserver: '3.7.3' })
     if (!url.endsWith('/range')) {
       const header = { cluster_id: server.id, revision: server.put('written') }
       if (server.losesWriteResponses) throw new TypeError('connection reset')

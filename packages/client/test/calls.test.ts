@@ -266,10 +266,14 @@ test('a cached read can have a longer timeout than the client’s default', asyn
 test.each(['{}', 'null', '{"header":{"title":"Sign in"}}'])(
   'a proxy’s %s with status 200 is neither data nor a successful write',
   async (body) => {
-    const q = connect({ url: 'http://etcd.test', fetch: async () => new Response(body) })
-    await expect(q.get('a')).rejects.toMatchObject({ code: 'UNKNOWN', outcome: 'not done' })
+    const q = connect({
+      url: 'http://etcd.test',
+      timeout: 1,
+      fetch: async () => new Response(body),
+    })
+    await expect(q.get('a')).rejects.toMatchObject({ code: 'UNAVAILABLE', outcome: 'not done' })
     for (const write of [() => q.put('a', '1'), () => q.lease(9)])
-      await expect(write()).rejects.toMatchObject({ code: 'UNKNOWN', outcome: 'unknown' })
+      await expect(write()).rejects.toMatchObject({ code: 'UNAVAILABLE', outcome: 'unknown' })
   },
 )
 

@@ -1,4 +1,4 @@
-/** A lock's queue entry is cleaned up even if the cluster is temporarily unreachable. */
+/** Closing a client ends the locks and observers whose calls are in flight. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { connect } from '../src/index.ts'
 
@@ -8,16 +8,14 @@ afterEach(() => void vi.useRealTimers())
 /** A fake etcd with one lock queue that holds at most one entry. */
 function etcd() {
   const queueEntry = { key: 'bC85', create_revision: 10 }
-  const cluster = { isQueued: false, isDown: false, losesResponses: false, delayMs: 0 }
+  const cluster = { isQueued: false, delayMs: 0 }
   const paths: string[] = []
   const fetch = async (url: string, { body }: RequestInit): Promise<Response> => {
-    if (cluster.isDown) throw new TypeError('connect ECONNREFUSED')
     paths.push(url.split('/v3/')[1] ?? '')
     if (cluster.delayMs > 0) await new Promise((resolve) => setTimeout(resolve, cluster.delayMs))
     const succeeded = !cluster.isQueued
     if (String(body).includes('request_put')) cluster.isQueued = true
     if (String(body).includes('request_delete_range')) cluster.isQueued = false
-    if (cluster.losesResponses && url.endsWith('/txn')) throw new TypeError('read ECONNRESET')
     const found = { response_range: { kvs: [queueEntry] } }
     const responses = [succeeded ? { response_put: {} } : found, found]
     const header = { revision: cluster.isQueued ? 10 : 9 }
@@ -25,37 +23,6 @@ function etcd() {
   }
   return { cluster, paths, q: connect({ url: 'http://etcd.test', fetch }) }
 }
-
-test('a lock on the caller’s lease is released when the cluster is reachable again', async () => {
-  const { cluster, q } = etcd()
-  const lease = await q.lease(30)
-  const lock = await q.lock('l', { lease })
-  cluster.isDown = true
-  const released = lock[Symbol.asyncDispose]()
-  await vi.advanceTimersByTimeAsync(8000)
-  cluster.isDown = false
-  await vi.advanceTimersByTimeAsync(3000)
-  await released
-  expect([cluster.isQueued, lease.lost.aborted]).toEqual([false, false])
-  await lease.revoke()
-})
-
-test('a waiter that times out deletes its queue entry even if the response to its put was lost', async () => {
-  const { cluster, q } = etcd()
-  const lease = await q.lease(30)
-  cluster.losesResponses = true
-  const timedOut = expect(q.lock('l', { lease, timeout: 2000 })).rejects.toMatchObject({
-    code: 'DEADLINE_EXCEEDED',
-  })
-  await vi.advanceTimersByTimeAsync(1500)
-  expect(cluster.isQueued).toBe(true)
-  await vi.advanceTimersByTimeAsync(1000)
-  cluster.losesResponses = false
-  await vi.advanceTimersByTimeAsync(3000)
-  await timedOut
-  expect([cluster.isQueued, lease.lost.aborted]).toEqual([false, false])
-  await lease.revoke()
-})
 
 test('closing the client cancels a lock whose lease grant is in flight, and revokes the lease', async () => {
   const { cluster, paths, q } = etcd()

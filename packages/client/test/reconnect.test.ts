@@ -26,7 +26,7 @@ describe.each(TRANSPORTS)('via %s', (transport) => {
     const { server, q } = await setUp(transport)
     const seen: string[] = []
     void (async () => {
-      for await (const { entry } of q.watch('k')) seen.push(entry?.text() ?? '')
+      for await (const { entry } of await q.watch('k')) seen.push(entry?.text() ?? '')
     })()
     await settle()
     expect(server.watches).toEqual([transport === 'binding' ? 'session' : transport])

@@ -1,5 +1,5 @@
 /** Watch delivery, heartbeats and reconnects, without a cluster. */
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { b64, bytes } from '../../../test/harness/encoding.ts'
 import { connect, type Watcher } from '../src/index.ts'
 import {
@@ -9,6 +9,7 @@ import {
   now,
   quorateVersion,
   scriptedSockets,
+  silence,
   useVirtualTime,
 } from './scripted.ts'
 
@@ -25,10 +26,10 @@ function putAt(revision: number): string {
 }
 
 /** Reads in the background. The returned array grows by the revision of each change. */
-function collectRevisions(watcher: Watcher): bigint[] {
+function collectRevisions(watcher: Promise<Watcher>): bigint[] {
   const revisions: bigint[] = []
   void (async () => {
-    for await (const { revision } of watcher) revisions.push(revision)
+    for await (const { revision } of await watcher) revisions.push(revision)
   })()
   return revisions
 }
@@ -51,13 +52,12 @@ test('a new watch misses nothing on a lagging member', async () => {
       : Response.json({ header: header(100) })
   const q = connect({ ...VIA_POST, fetch })
   await q.put('k', '1')
-  const watcher = q.watch('k')
+  const watcher = await q.watch('k')
   const revisions: bigint[] = []
   for await (const { revision, changes } of watcher.batches()) {
     for (const change of changes) revisions.push(change.revision)
     if (revision >= 150n) break
   }
-  expect(await watcher.started).toBe(100n)
   expect(revisions).toEqual(Array.from({ length: 50 }, (_, i) => BigInt(101 + i)))
 })
 
@@ -87,7 +87,7 @@ test('handles a revision with more events than a function call can take argument
   const events = Array(keys).fill('{"type":"DELETE","kv":{"key":"YQ==","mod_revision":"2"}}')
   const deleted = `{"result":{"header":{"revision":"2"},"events":[${events.join()}]}}`
   const fetch = async () => new Response(`${CREATED}\n${deleted}\n`)
-  using watcher = connect({ ...VIA_POST, fetch }).watch({ prefix: '' })
+  using watcher = await connect({ ...VIA_POST, fetch }).watch({ prefix: '' })
   const { value } = await watcher.batches().next()
   expect(value.changes.length).toBe(keys)
 })
@@ -105,10 +105,50 @@ test('backs off if the server ends every watch at once', async () => {
 
 test('a watch that never connects fails at the first attempt after the timeout', async () => {
   const watcher = connect({ ...VIA_POST, timeout: 500, fetch: connectionRefused }).watch('a')
-  const first = watcher[Symbol.asyncIterator]().next()
-  const failure = first.catch((error: unknown) => [now(), error])
+  const failure = watcher.catch((error: unknown) => [now(), error])
   await advanceTo(60_000)
   expect(await failure).toMatchObject([775, { code: 'UNAVAILABLE' }])
+})
+
+test('a watch that gets no response over a binding tries twice, and fails at the timeout', async () => {
+  const fetch = vi.fn(silence)
+  const binding = { call: silence, fetch }
+  const failure = connect(binding)
+    .watch('a')
+    .catch((error: unknown) => [now(), error])
+  await advanceTo(60_000)
+  expect(await failure).toMatchObject([15_025, { code: 'DEADLINE_EXCEEDED' }])
+  expect(fetch).toHaveBeenCalledTimes(2)
+})
+
+test.each([
+  ['never opens', 5000, () => {}],
+  ['cannot be created', 0, () => JSON.parse('')],
+])('a watch uses a POST if its WebSocket %s', async (_, ms, onCreate) => {
+  const WebSocket = class extends EventTarget {
+    created = onCreate()
+    close() {}
+  } as never
+  using q = connect({ ...VIA_POST, WebSocket, fetch: async () => new Response(CREATED) })
+  const startedAt = q.watch('a').then(now)
+  await advanceTo(6000)
+  expect(await startedAt).toBe(ms)
+})
+
+test('a watch outlasts a long outage, but throws if every new token is rejected', async () => {
+  const rejection = { code: 16, message: 'etcdserver: invalid auth token' }
+  const fetch = async () => {
+    if (now() === 0) return new Response(CREATED)
+    return now() < 60_000 ? connectionRefused() : Response.json(rejection, { status: 401 })
+  }
+  const watcher = await connect({ ...VIA_POST, fetch, token: () => 'revoked' }).watch('a')
+  const failures: unknown[] = []
+  watcher
+    .batches()
+    .next()
+    .catch((error: unknown) => failures.push(now(), error))
+  await advanceTo(120_000)
+  expect(failures).toMatchObject([74_575, { reason: 'invalidAuthToken' }])
 })
 
 /** A watch over a WebSocket with a heartbeat of 9 s. The server responds to pings until `ms`. */

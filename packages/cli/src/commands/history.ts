@@ -117,8 +117,9 @@ async function* recordedHistory(
 
 /** etcd responds with HTTP 404, which may lack a gRPC error. */
 function isUnsupported(error: unknown): boolean {
+  if (!(error instanceof QuorateError)) return false
   return (
-    error instanceof QuorateError && ['UNIMPLEMENTED', 'NOT_FOUND', 'UNKNOWN'].includes(error.code)
+    ['UNIMPLEMENTED', 'NOT_FOUND'].includes(error.code) || error.reason === 'unexpectedResponse'
   )
 }
 

@@ -21,9 +21,9 @@ Prints the time, revision, key and value of each change until interrupted.`,
     .option('--diff', 'show a diff for each change')
     .action(async (prefix: string, { diff = false }: { readonly diff?: boolean }) => {
       const client = await connect(command)
-      const watcher = client.watch({ prefix }, { previous: diff })
+      const watcher = await client.watch({ prefix }, { previous: diff })
       const paint = paintFor(process.stdout)
-      if (process.stderr.isTTY) watcher.started.then(printStart, () => {})
+      if (process.stderr.isTTY) printStart()
       for await (const change of watcher) {
         const time = new Date()
         if (globalsOf(command).writeOut !== 'simple') {
@@ -38,8 +38,8 @@ Prints the time, revision, key and value of each change until interrupted.`,
   example(command, 'quorate tail flags/', 'quorate tail --diff', 'quorate tail -w jsonl | jq .')
 }
 
-function printStart(revision: bigint): void {
-  const text = `Watching for changes after revision ${revision}. Press Ctrl-C to stop.\n`
+function printStart(): void {
+  const text = 'Watching for changes. Press Ctrl-C to stop.\n'
   process.stderr.write(paintFor(process.stderr)('dim', text))
 }
 

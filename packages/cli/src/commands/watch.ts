@@ -126,8 +126,8 @@ async function follow(command: Command, client: Client, spec: WatchSpec): Promis
   const { key, end, prefix, rev, prevKv, progressNotify, run } = spec
   const range = parseKeyRange(key, end, prefix ? { prefix } : {})
   const from = range.range_end?.length ? { from: range.key, to: range.range_end } : range.key
-  const watcher = client.watch(from, { startRevision: rev || undefined, previous: prevKv })
   try {
+    const watcher = await client.watch(from, { startRevision: rev || undefined, previous: prevKv })
     for await (const changes of watcher.batches()) {
       if (changes.changes.length > 0) printEvents(command, changes)
       else if (progressNotify) write(`progress notify: ${changes.revision}\n`)

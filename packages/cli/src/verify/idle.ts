@@ -28,9 +28,9 @@ class EventLog {
   error: Error | undefined
 
   /** Stops after `limit` events, so that a broken server cannot fill the memory. */
-  async record(watcher: Watcher, limit: number): Promise<void> {
+  async record(watcher: Promise<Watcher>, limit: number): Promise<void> {
     try {
-      for await (const { type, key } of watcher)
+      for await (const { type, key } of await watcher)
         if (this.events.push({ text: `${type} ${key}`, at: performance.now() }) >= limit) return
     } catch (error) {
       this.error = error as Error
@@ -67,7 +67,7 @@ async function stayIdle({ cluster, signal }: CheckContext) {
   const watcher = client.watch({ prefix: PREFIX })
   void log.record(watcher, 10)
   // Only the watch check fails if the watch does, with the error in `log`.
-  await watcher.started.catch(() => {})
+  await watcher.catch(() => {})
   await cluster.leader(signal)
   const before = await cluster.vitals(signal)
 

@@ -57,6 +57,24 @@ export function matching(expected: string, pattern: RegExp): Rule {
   return is(expected, (value) => typeof value === 'string' && pattern.test(value))
 }
 
+/**
+ * Returns a credential without the whitespace or byte order mark that a file may have added. If the
+ * rest does not match `pattern`, throws a TypeError that does not contain it.
+ */
+function trimSecret(value: unknown, pattern: RegExp, error: string): string {
+  return typeof value === 'string' && pattern.test(value.trim()) ? value.trim() : invalid(error)
+}
+
+export function trimApiKey(key: unknown): string {
+  const error = 'the API key is malformed. Use the one line that "quorate api-key create" printed'
+  return trimSecret(key, /^qk_\d+_[0-9a-f]{64}$/, error)
+}
+
+/** Returns a token that is valid in a header. Otherwise `fetch` would print it in its error. */
+export function trimToken(token: unknown): string {
+  return trimSecret(token, /^[ -~]*$/, 'the token is malformed. It must be one line of ASCII text')
+}
+
 export function integer(min: number): Rule {
   return is(`an integer >= ${min}`, (value) => Number.isSafeInteger(value) && Number(value) >= min)
 }

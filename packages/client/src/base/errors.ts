@@ -142,19 +142,28 @@ export function serverError(
   return new QuorateError(code, message + hint, { reason, retryable, outcome, ...delay })
 }
 
-/** Returns the error for a response with status 200 that lacks what a cluster always sends. */
-export function foreignResponseError(outcome: ErrorOutcome = 'not done', body = ''): QuorateError {
-  const message = `the response did not come from the cluster${excerpt(body)}`
-  return new QuorateError('UNKNOWN', message, { outcome })
-}
-
-/** Returns the start of a foreign body as the end of a message, on one line of printable ASCII. */
-export function excerpt(body: string): string {
+/** Returns the error for a response that did not come from a cluster, such as a proxy's page. */
+export function foreignResponseError(status: number, body = ''): QuorateError {
   const start = body
     .slice(0, 120)
     .replace(/[^!-~]+/g, ' ')
     .trim()
-  return start && `: ${start}`
+  const message = `unexpected HTTP ${status} response${start && `: ${start}`}`
+  return new QuorateError('UNAVAILABLE', message, { reason: 'unexpectedResponse' })
+}
+
+/** The codes with which a cluster rejects a caller or its request, rather than failing. */
+const REJECTIONS =
+  /^(PERMISSION_DENIED|UNAUTHENTICATED|INVALID_ARGUMENT|NOT_FOUND|FAILED_PRECONDITION)$/
+
+/**
+ * Reports whether the cluster rejected a call. Any other error is an outage, through which watches,
+ * mirrors, leases, locks, elections and caches keep retrying.
+ */
+export function isRejection({ code, reason, message }: QuorateError): boolean {
+  // A proxy can send any status and any JSON. Quorate sends a reason, and etcd prefixes its texts.
+  const isFromCluster = reason !== undefined || /^(etcdserver|auth|quorate): /.test(message)
+  return isFromCluster && REJECTIONS.test(code)
 }
 
 /** Reports whether the cluster returned `error` in order to reduce its load. */

@@ -1,9 +1,8 @@
 /** Holds the copy behind `q.cached`, and updates it from the shared cache or the cluster. */
 
-import { QuorateError, toError } from '../base/errors.ts'
+import { isRejection, QuorateError, toError } from '../base/errors.ts'
 import { jitteredHalf, pause, stopwatch, timeoutError } from '../base/time.ts'
 import type { LastWrite } from '../transport/caller.ts'
-import { isRejection } from './errors.ts'
 import { LATE_MS } from './policy.ts'
 import { randomlyEarly, SharedCache, TURN_MS } from './shared-cache.ts'
 import {

@@ -1,11 +1,14 @@
 import { check, STRING } from '../base/check.ts'
-import { toError } from '../base/errors.ts'
+import { isRejection, QuorateError, toError } from '../base/errors.ts'
 import type { Bytes, KeySpace } from '../base/keys.ts'
-import { backoff, sleep } from '../base/time.ts'
+import { backoff, sleep, stopwatch } from '../base/time.ts'
 import type { Entry } from '../kv/entry.ts'
 import { KeyIterator } from '../kv/list.ts'
-import { type ChangeBatch, Watcher } from '../kv/watch.ts'
-import type { Caller } from '../transport/caller.ts'
+import { type ChangeBatch, startWatch } from '../kv/watch.ts'
+import { type Caller, isWorker } from '../transport/caller.ts'
+
+/** In a Worker, a mirror has ended if its timer has not run for this many milliseconds. */
+const TIMER_SILENCE_MS = 10_000
 
 /** Options for `q.mirror`. */
 export interface MirrorOptions {
@@ -18,6 +21,9 @@ export interface MirrorOptions {
 /**
  * An in-memory copy of the keys under a prefix, returned by `q.mirror`. A watch keeps it up to
  * date. Iterate over it to get all entries, in no particular order.
+ *
+ * In an outage, it keeps the state at `revision`. Once it has ended, reads throw a `QuorateError`.
+ * In a Worker, it ends with the request that created it, and reads throw within 10 seconds.
  */
 export class Mirror implements Iterable<Entry> {
   readonly #caller: Caller
@@ -27,6 +33,7 @@ export class Mirror implements Iterable<Entry> {
   readonly #ended = new AbortController()
   #entries = new Map<string, Entry>()
   #revision = 0n
+  #sinceTimer = () => 0
 
   constructor(caller: Caller, space: KeySpace, prefix: Bytes, options: MirrorOptions) {
     this.#caller = caller
@@ -48,8 +55,8 @@ export class Mirror implements Iterable<Entry> {
   }
 
   /**
-   * Aborted when the mirror stops updating, because it was closed or because of a permanent error
-   * such as a revoked permission.
+   * Aborted when the mirror stops updating, because it was closed or the cluster rejected it, for
+   * example after a revoked permission. Its `reason` is the error that reads throw.
    */
   get ended(): AbortSignal {
     return this.#ended.signal
@@ -57,7 +64,7 @@ export class Mirror implements Iterable<Entry> {
 
   /** The number of keys. */
   get size(): number {
-    return this.#entries.size
+    return this.#liveEntries.size
   }
 
   /**
@@ -71,12 +78,12 @@ export class Mirror implements Iterable<Entry> {
    */
   get(key: string): Entry | null {
     check('get', arguments, { key: STRING })
-    return this.#entries.get(key) ?? null
+    return this.#liveEntries.get(key) ?? null
   }
 
   /** Iterates over all entries, in no particular order. */
   [Symbol.iterator](): Iterator<Entry> {
-    return this.#entries.values()
+    return this.#liveEntries.values()
   }
 
   /**
@@ -87,45 +94,74 @@ export class Mirror implements Iterable<Entry> {
    * ```
    */
   close(): void {
-    this.#ended.abort()
+    this.#ended.abort(new QuorateError('CANCELLED', 'the mirror was closed'))
   }
 
   [Symbol.dispose](): void {
     this.close()
   }
 
-  /** Reloads all keys. */
-  async load(): Promise<void> {
+  /** Loads all keys, and then follows their changes in the background. */
+  async start(): Promise<void> {
+    await this.#load().catch((error: unknown) => {
+      this.close()
+      throw error
+    })
+    void this.#follow()
+    if (isWorker) void this.#runTimer()
+  }
+
+  get #liveEntries(): Map<string, Entry> {
+    this.ended.throwIfAborted()
+    if (this.#sinceTimer() < TIMER_SILENCE_MS) return this.#entries
+    const message = 'the mirror ended with its request. To read across requests, use q.cached'
+    throw new QuorateError('CANCELLED', message)
+  }
+
+  /** When a Worker's request ends, the runtime stops its sockets and timers without any event. */
+  async #runTimer(): Promise<void> {
+    while (!this.ended.aborted) {
+      this.#sinceTimer = stopwatch()
+      await sleep(TIMER_SILENCE_MS / 5, this.ended)
+    }
+  }
+
+  async #load(): Promise<void> {
     const previous = this.#entries
     const entries = new Map<string, Entry>()
     const list = new KeyIterator(this.#caller, this.#space, this.#range, { signal: this.ended })
+    let revision = 0n
     for await (const page of list.pages()) {
       for (const entry of page) entries.set(entry.key, entry)
-      this.#revision = page.revision
+      revision = page.revision
     }
     this.#entries = entries
+    this.#revision = revision
     const keys = [...new Set([...previous.keys(), ...entries.keys()])]
     this.#notify(keys.filter((key) => previous.get(key)?.revision !== entries.get(key)?.revision))
   }
 
-  /** Applies the changes after the loaded revision until the mirror is closed. */
-  async follow(): Promise<void> {
+  /** Applies the changes after the loaded revision until the mirror ends. */
+  async #follow(): Promise<void> {
     let needsReload = false
     for (let failures = 0; !this.ended.aborted; failures++) {
       try {
-        if (needsReload) await this.load()
-        needsReload = false
+        if (needsReload) await this.#load()
         const options = { signal: this.ended, startRevision: this.#revision + 1n }
-        const watcher = new Watcher(this.#caller, this.#space, this.#range, options)
+        const watcher = await startWatch(this.#caller, this.#space, this.#range, options)
         for await (const batch of watcher.batches()) {
           this.#apply(batch)
           failures = 0
         }
       } catch (thrown) {
         const error = toError(thrown)
-        // Reload if the changes that the mirror still needs have been compacted.
-        if (error.code === 'OUT_OF_RANGE') needsReload = true
-        else if (!error.retryable) this.#ended.abort(error)
+        if (isRejection(error)) {
+          // An app that uses only `onChange` would not notice otherwise.
+          console.error(`quorate: a mirror has stopped updating: ${error.message}`)
+          this.#ended.abort(error)
+        }
+        // The history may have been compacted, or the cluster replaced.
+        needsReload = true
         await sleep(backoff(failures, error), this.ended)
       }
     }

@@ -1,11 +1,11 @@
 /** Runs the reads and refreshes of `q.cached`. policy.ts decides what a read does. */
 import { waitUntil } from '#wait-until'
-import { cancellationError, QuorateError, toError } from '../base/errors.ts'
+import { cancellationError, isRejection, QuorateError, toError } from '../base/errors.ts'
 import { toText } from '../base/keys.ts'
 import { after, pause, stopwatch, timeoutError } from '../base/time.ts'
 import { type CallOptions, isWorker, type LastWrite } from '../transport/caller.ts'
 import { CopyHolder } from './copy-holder.ts'
-import { isRejection, logError, report } from './errors.ts'
+import { logError, report } from './errors.ts'
 import { trackWrites } from './own-writes.ts'
 import { type ClusterState, type CopyState, decide, LATE_MS, MEMORY_MS } from './policy.ts'
 import {

@@ -1,7 +1,7 @@
 /** Loads the copies behind `q.cached`, and decides which of two copies to keep. */
 
 import { invalid } from '../base/check.ts'
-import { describe, type QuorateError } from '../base/errors.ts'
+import { describe, isRejection, type QuorateError } from '../base/errors.ts'
 import { type Bytes, compareBytes, KeySpace, toBytes } from '../base/keys.ts'
 import { stopwatch } from '../base/time.ts'
 import type { RangeResponse, Trial } from '../generated/messages.ts'
@@ -9,7 +9,6 @@ import { Range } from '../generated/rpcs.ts'
 import { decodeItem } from '../internal/items.ts'
 import { type Entry, toEntry } from '../kv/entry.ts'
 import type { Caller, LastWrite } from '../transport/caller.ts'
-import { isRejection } from './errors.ts'
 
 /** Options for `q.cached`. */
 export interface CachedOptions {

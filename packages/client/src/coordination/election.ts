@@ -1,11 +1,11 @@
 import { BYTES, CALL_OPTIONS, check, optional, SIGNAL, settings } from '../base/check.ts'
-import { toError } from '../base/errors.ts'
+import { isRejection, toError } from '../base/errors.ts'
 import type { Bytes, KeySpace } from '../base/keys.ts'
 import { backoff, sleep } from '../base/time.ts'
 import { Range } from '../generated/rpcs.ts'
 import { type Entry, toEntry } from '../kv/entry.ts'
 import { revisionOf } from '../kv/operations.ts'
-import { Watcher } from '../kv/watch.ts'
+import { startWatch } from '../kv/watch.ts'
 import type { Caller, CallOptions } from '../transport/caller.ts'
 import {
   ALL_WAITERS,
@@ -101,7 +101,7 @@ async function* observeLeader(
       failures = 0
       const keys = leader?.keyBytes ?? ALL_WAITERS
       const options = { signal, startRevision: revision + 1n }
-      for await (const { entry } of new Watcher(caller, queue, keys, options)) {
+      for await (const { entry } of await startWatch(caller, queue, keys, options)) {
         // The leader has left, or the first candidate has joined.
         if (leader === null || entry === null) break
         yield entry
@@ -109,7 +109,7 @@ async function* observeLeader(
     } catch (thrown) {
       if (isStopped()) return
       const error = toError(thrown)
-      if (isFirst || (error.code !== 'OUT_OF_RANGE' && !error.retryable)) throw thrown
+      if (isFirst || isRejection(error)) throw thrown
       await sleep(backoff(failures++, error), signal)
     }
   }

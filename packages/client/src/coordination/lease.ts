@@ -2,13 +2,16 @@ import { CALL_OPTIONS, check } from '../base/check.ts'
 import { QuorateError, serverError, toError } from '../base/errors.ts'
 import { sleep, stopwatch } from '../base/time.ts'
 import { LeaseGrant, LeaseKeepAlive, LeaseRevoke } from '../generated/rpcs.ts'
-import type { Caller, CallOptions } from '../transport/caller.ts'
+import type { Caller, CallOptions, Context } from '../transport/caller.ts'
 
 /** The default time to live of a lease, in seconds. */
 const DEFAULT_TTL = 30
 
 /** For each lease, a function that renews it now, unless it has just been renewed. */
 const earlyRenewals = new WeakMap<Lease, () => void>()
+
+/** For the lease of a held lock, a check that runs with each renewal. If it throws, both are lost. */
+export const renewalChecks = new WeakMap<Lease, (context: Context) => Promise<void>>()
 
 /** Renews a lease early if needed, and returns for how many milliseconds no renewal is due. */
 export function startRenewalGap(lease: Lease): number {
@@ -79,8 +82,8 @@ export class Lease {
     try {
       await this.#caller.call(LeaseRevoke, { ID: this.id }, options)
     } catch (thrown) {
-      // NOT_FOUND means that the lease has already expired or been revoked.
-      if (toError(thrown).code !== 'NOT_FOUND') throw thrown
+      // The lease has already expired or been revoked.
+      if (toError(thrown).reason !== 'leaseNotFound') throw thrown
     }
   }
 
@@ -114,12 +117,11 @@ export class Lease {
         if (signal.aborted) return
         const request = { ID: this.id }
         const sinceRenewal = stopwatch()
-        const { TTL } = await this.#caller.call(LeaseKeepAlive, request, {
-          signal,
-          timeout: ms - age(),
+        const context = { signal, timeout: ms - age(), isRenewal: true }
+        const renewal = this.#caller.call(LeaseKeepAlive, request, context).then(({ TTL }) => {
+          if (TTL <= 0n) throw serverError('NOT_FOUND', 'etcdserver: requested lease not found')
         })
-        if (TTL <= 0n)
-          throw serverError('NOT_FOUND', 'etcdserver: requested lease not found', 'leaseNotFound')
+        await Promise.all([renewal, renewalChecks.get(this)?.(context)])
         age = sinceRenewal
       }
     } catch (thrown) {

@@ -5,17 +5,17 @@
  */
 
 import { waitUntil } from '#wait-until'
-import { BYTES, CALL, CALL_OPTIONS, check, integer, is, settings } from '../base/check.ts'
-import { QuorateError, toError } from '../base/errors.ts'
+import { BYTES, CALL, CALL_OPTIONS, check, integer, settings } from '../base/check.ts'
+import { isRejection, QuorateError, toError } from '../base/errors.ts'
 import { type Bytes, KeySpace, toBytes, toText } from '../base/keys.ts'
-import { abortable, backoff, createDeadline, pause, sleep, stopwatch } from '../base/time.ts'
+import { abortable, backoff, createDeadline, pause, sleep } from '../base/time.ts'
 import type { KeyValue } from '../generated/messages.ts'
-import { Txn } from '../generated/rpcs.ts'
+import { Range, Txn } from '../generated/rpcs.ts'
 import { type Condition, revisionOf } from '../kv/operations.ts'
-import { Watcher } from '../kv/watch.ts'
+import { startWatch } from '../kv/watch.ts'
 import { type Caller, type CallOptions, isWorker } from '../transport/caller.ts'
 import { CLEANUP_OPTIONS, randomLeaseId, writeDuringGrant } from './grant.ts'
-import { grantLease, type Lease, startRenewalGap } from './lease.ts'
+import { grantLease, type Lease, renewalChecks, startRenewalGap } from './lease.ts'
 
 /** Options for `q.lock`, `q.tryLock` and `election.campaign`. */
 export interface LockOptions {
@@ -28,15 +28,9 @@ export interface LockOptions {
    * after this time. Default: 30.
    */
   readonly ttl?: number | undefined
-  /** An existing lease to use instead of granting a new one. `release` does not revoke it. */
-  readonly lease?: Lease | undefined
 }
 
-export const LOCK_OPTIONS = settings({
-  ...CALL,
-  ttl: integer(1),
-  lease: is('the result of q.lease()', (lease) => typeof lease?.id === 'bigint' && lease.lost),
-})
+export const LOCK_OPTIONS = settings({ ...CALL, ttl: integer(1) })
 
 /** The key space without a prefix. */
 const UNPREFIXED = new KeySpace(new Uint8Array(0))
@@ -60,17 +54,22 @@ export class LockHandle {
   readonly lease: Lease
   readonly #caller: Caller
   readonly #key: Uint8Array
-  readonly #isOwnLease: boolean
 
-  constructor(caller: Caller, key: Uint8Array, fence: bigint, lease: Lease, isOwnLease: boolean) {
+  constructor(caller: Caller, key: Uint8Array, fence: bigint, lease: Lease) {
     this.#caller = caller
     this.#key = key
     this.fence = fence
     this.lease = lease
-    this.#isOwnLease = isOwnLease
+    renewalChecks.set(lease, async (context) => {
+      const { kvs } = await caller.call(Range, { key, keys_only: true }, context)
+      if (kvs[0]?.create_revision !== fence) throw lockLostError()
+    })
   }
 
-  /** Aborted when the lock may have been lost. Stop any work that depends on it. */
+  /**
+   * Aborted when the lock may have been lost: its lease may have expired, or its key was deleted up
+   * to one TTL ago. Stop any work that depends on it.
+   */
   get lost(): AbortSignal {
     return this.lease.lost
   }
@@ -90,7 +89,7 @@ export class LockHandle {
 
   /**
    * Updates the leader's value without a new election. Other clients see it through
-   * `election.leader()` and `election.observe()`. Rejects with code `FAILED_PRECONDITION` if this
+   * `election.leader()` and `election.observe()`. Rejects with reason `lockLost` if this
    * handle is no longer the leader.
    *
    * ```ts
@@ -103,7 +102,7 @@ export class LockHandle {
     const put = { key: this.#key, value: toBytes(value), lease: this.lease.id }
     const request = { compare: [this.guard()(UNPREFIXED)], success: [{ request_put: put }] }
     const { succeeded } = await this.#caller.call(Txn, request, options)
-    if (!succeeded) throw new QuorateError('FAILED_PRECONDITION', 'the lock is no longer held')
+    if (!succeeded) throw lockLostError()
   }
 
   /**
@@ -120,9 +119,7 @@ export class LockHandle {
    */
   async release(options?: CallOptions): Promise<void> {
     check('release', arguments, { options: CALL_OPTIONS })
-    const releasing = this.#isOwnLease
-      ? this.lease.revoke(options)
-      : dequeue(this.#caller, this.#key, this.fence, options)
+    const releasing = this.lease.revoke(options)
     waitUntil(releasing.catch(() => {}).then(extensions.get(this)))
     await releasing
   }
@@ -141,12 +138,10 @@ export class LockHandle {
 
   /**
    * Like `release`, but ignores errors. If the cluster is unreachable, the lock expires with its
-   * lease. If the caller supplied the lease, that lease keeps being renewed, so the release is
-   * retried until it succeeds or the lease ends.
+   * lease.
    */
   async [Symbol.asyncDispose](): Promise<void> {
-    const release = () => this.release(CLEANUP_OPTIONS)
-    await (this.#isOwnLease ? release() : retryWhileLeased(this.lease, release)).catch(() => {})
+    await this.release(CLEANUP_OPTIONS).catch(() => {})
   }
 }
 
@@ -154,29 +149,9 @@ function isCreatedAt(key: Uint8Array, fence: bigint): ReturnType<Condition> {
   return { key, target: 'CREATE', create_revision: fence }
 }
 
-/** Deletes a waiter's key, unless it has been deleted and created again since `fence`. */
-async function dequeue(caller: Caller, key: Uint8Array, fence: bigint, options?: CallOptions) {
-  const success = [{ request_delete_range: { key } }]
-  await caller.call(Txn, { compare: [isCreatedAt(key, fence)], success }, options)
-}
-
-/**
- * Retries `attempt` until it succeeds or the lease ends. Otherwise a live lease could keep an
- * abandoned key in the queue, which would block all later waiters forever.
- */
-async function retryWhileLeased<T>(lease: Lease, attempt: () => Promise<T>): Promise<T> {
-  const age = stopwatch()
-  for (;;) {
-    try {
-      return await attempt()
-    } catch (thrown) {
-      // Revoking a lease does not abort `lost`, so also stop after one TTL.
-      const isLeaseOver = lease.lost.aborted || age() > lease.ttl * 1000
-      if (isLeaseOver || !toError(thrown).retryable) throw thrown
-    }
-    // The call has already been retried, so use the longest backoff.
-    await sleep(backoff(Number.POSITIVE_INFINITY), lease.lost)
-  }
+function lockLostError(): QuorateError {
+  const message = "the lock's key was deleted, or its lease has expired"
+  return new QuorateError('FAILED_PRECONDITION', message, { reason: 'lockLost' })
 }
 
 /** The range of all waiters' keys, relative to the queue's key space. */
@@ -218,8 +193,6 @@ interface Waiter {
 
 /** The result of an attempt to join a queue. */
 interface Position {
-  /** Whether this attempt created the waiter's key. False if the lease already had one. */
-  readonly isNew: boolean
   /** The create revision of the waiter's key, or undefined if the waiter did not join. */
   readonly fence: bigint | undefined
   /** The first key in the queue. */
@@ -255,7 +228,7 @@ async function joinAndWait(
   options: LockOptions,
   shouldWait: boolean,
 ): Promise<LockHandle | null> {
-  const { timeout = Number.POSITIVE_INFINITY, ttl, lease } = options
+  const { timeout = Number.POSITIVE_INFINITY, ttl } = options
   const { signal, abort, release } = createDeadline(timeout, options.signal)
   const done = new AbortController()
   const abortIfLost = ({ lost }: Lease): void => {
@@ -268,12 +241,10 @@ async function joinAndWait(
     abort(new QuorateError('CANCELLED', 'the client was closed')),
   )
   try {
-    if (lease !== undefined) abortIfLost(lease)
     signal.throwIfAborted()
-    const leaseId = lease?.id ?? randomLeaseId()
+    const leaseId = randomLeaseId()
     const key = queue.key(waiterKey(leaseId))
     const waiter = { caller, queue, leaseId, key, value: toBytes(value), shouldWait, signal }
-    if (lease !== undefined) return await acquireWithLease(waiter, lease)
     // Do not abort the grant, because the lease can only be revoked if its response arrives.
     const grant = grantLease(caller, ttl, {}, leaseId)
     grant.then(abortIfLost, () => {})
@@ -304,19 +275,27 @@ async function acquireDuringGrant(
         (lease) => lease.revoke(CLEANUP_OPTIONS),
         async () => {
           // The lease may belong to another client, so delete only the key that this call created.
-          const fence = position?.isNew && position.fence
-          if (fence) await dequeue(caller, key, fence, CLEANUP_OPTIONS)
+          if (position?.fence === undefined) return
+          const compare = [isCreatedAt(key, position.fence)]
+          const success = [{ request_delete_range: { key } }]
+          await caller.call(Txn, { compare, success }, CLEANUP_OPTIONS)
         },
       )
       .catch(() => {})
   try {
-    position = await writeDuringGrant(grant, signal, () => enqueue(waiter, { signal }))
+    position = await writeDuringGrant(grant, signal, () => enqueue(waiter))
     const { fence, first } = position
-    if (fence === undefined) assertWaiter(waiter.queue, first)
+    if (fence === undefined && !waiter.shouldWait) assertWaiter(waiter.queue, first)
     else {
       const lease = await abortable(signal, grant)
-      if (await reachFront(waiter, fence, first))
-        return new LockHandle(caller, key, fence, lease, true)
+      signal.throwIfAborted()
+      // Another client has written a key with this name, and two holders must never share one.
+      if (fence === undefined) throw lockLostError()
+      if (fence !== first?.create_revision) {
+        assertWaiter(waiter.queue, first)
+        await waitForTurn(waiter, fence)
+      }
+      return new LockHandle(caller, key, fence, lease)
     }
   } catch (thrown) {
     const leaving = leave()
@@ -330,59 +309,20 @@ async function acquireDuringGrant(
   return null
 }
 
-/** Acquires a lock with the caller's lease. */
-async function acquireWithLease(waiter: Waiter, lease: Lease): Promise<LockHandle | null> {
-  const { caller, key } = waiter
-  // The lease outlives this call and would keep an abandoned key in the queue. Therefore, do not
-  // abort the join, and retry it if its outcome is unknown.
-  const join = () => enqueue(waiter, {})
-  const { revision: seenRevision } = caller
-  const { isNew, fence, first } = await join().catch(async (error: QuorateError) => {
-    if (error.outcome !== 'unknown') throw error
-    const joined = await retryWhileLeased(lease, join)
-    return { ...joined, isNew: (joined.fence ?? 0n) > seenRevision }
-  })
-  if (fence === undefined) {
-    assertWaiter(waiter.queue, first)
-    return null
-  }
-  const handle = new LockHandle(caller, key, fence, lease, false)
-  let isHeld = false
-  try {
-    isHeld = await reachFront(waiter, fence, first)
-    return isHeld ? handle : null
-  } finally {
-    if (isNew && !isHeld) await handle[Symbol.asyncDispose]()
-  }
-}
-
-/** Reports whether the waiter is at the front of the queue, after waiting if it should wait. */
-async function reachFront(waiter: Waiter, fence: bigint, first: KeyValue | undefined) {
-  waiter.signal.throwIfAborted()
-  if (fence === first?.create_revision) return true
-  assertWaiter(waiter.queue, first)
-  if (waiter.shouldWait) await waitForTurn(waiter, fence)
-  return waiter.shouldWait
-}
-
 /** Adds the waiter's key to the queue. A waiter that should not wait joins only an empty queue. */
-async function enqueue(
-  { caller, queue, leaseId: lease, key, value, shouldWait }: Waiter,
-  options: CallOptions,
-): Promise<Position> {
+async function enqueue(waiter: Waiter): Promise<Position> {
+  const { caller, queue, leaseId: lease, key, value, shouldWait, signal } = waiter
   const waiters = queue.range(ALL_WAITERS)
   const oldest = { request_range: { ...waiters, ...OLDEST } }
   const isAbsent = { ...(shouldWait ? { key } : waiters), target: 'CREATE' } as const
   const request = {
     compare: [{ ...isAbsent, create_revision: 0n }],
     success: [{ request_put: { key, value, lease } }, oldest],
-    failure: [{ request_range: { key, keys_only: true } }, oldest],
+    failure: [oldest],
   }
-  const response = await caller.call(Txn, request, options)
-  const [own, first] = response.responses.map(({ response_range }) => response_range?.kvs[0])
-  const isNew = response.succeeded
-  const fence = isNew ? revisionOf(response) : own?.create_revision
-  return { isNew, fence, first }
+  const response = await caller.call(Txn, request, { signal })
+  const first = response.responses.at(-1)?.response_range?.kvs[0]
+  return { fence: response.succeeded ? revisionOf(response) : undefined, first }
 }
 
 /** Resolves when all earlier waiters have left. Watches only the immediate predecessor. */
@@ -390,20 +330,21 @@ async function waitForTurn({ caller, queue, key, signal }: Waiter, fence: bigint
   const waiters = queue.range(ALL_WAITERS)
   const predecessor = { ...OLDEST, sort_order: 'DESCEND', max_create_revision: fence - 1n } as const
   const success = [{ request_range: { key } }, { request_range: { ...waiters, ...predecessor } }]
-  for (;;) {
-    const response = await caller.call(Txn, { success }, { signal })
-    const [own, next] = response.responses.map(({ response_range }) => response_range?.kvs[0])
-    if (own?.create_revision !== fence)
-      throw new QuorateError('NOT_FOUND', 'lease expired while waiting')
-    if (next === undefined) return
-    assertWaiter(queue, next)
-    const options = { signal, startRevision: revisionOf(response) + 1n, only: 'delete' } as const
+  for (let failures = 0; ; ) {
     try {
-      for await (const _ of new Watcher(caller, UNPREFIXED, next.key, options)) break
+      const response = await caller.call(Txn, { success }, { signal })
+      const [own, next] = response.responses.map(({ response_range }) => response_range?.kvs[0])
+      if (own?.create_revision !== fence) throw lockLostError()
+      if (next === undefined) return
+      assertWaiter(queue, next)
+      const options = { signal, startRevision: revisionOf(response) + 1n, only: 'delete' } as const
+      for await (const _ of await startWatch(caller, UNPREFIXED, next.key, options)) break
     } catch (thrown) {
-      // If the history was compacted before the watch resumed, read the queue again.
-      if (toError(thrown).code !== 'OUT_OF_RANGE') throw thrown
+      // After an outage or a compaction, read the queue again. Losing the lease ends the wait.
+      const error = toError(thrown)
+      if (isRejection(error)) throw error
+      await sleep(backoff(failures++, error), signal)
     }
-    if (signal.aborted) throw signal.reason
+    signal.throwIfAborted()
   }
 }

@@ -1,15 +1,17 @@
 /** Watches that resume after a lost connection, without missing or repeating an event. */
 
+import { invalid } from '../base/check.ts'
 import {
-  cancellationError,
   codeFromGoName,
+  foreignResponseError,
+  isRejection,
   QuorateError,
   serverError,
   toError,
 } from '../base/errors.ts'
 import type { Bytes, KeySpace, Range } from '../base/keys.ts'
 import { withJSON } from '../base/stringify.ts'
-import { abortable, backoff, sleep, stopwatch } from '../base/time.ts'
+import { abortable, after, backoff, sleep, stopwatch, timeoutError } from '../base/time.ts'
 import type { Input } from '../base/wire.ts'
 import type {
   Event,
@@ -122,47 +124,52 @@ interface EventBatch {
 const STABLE_STREAM_MS = 5000
 
 /**
- * Watches a range, opening a new stream whenever the current stream fails. Once the watch is
- * created, calls `onCreated` with the last revision before the watch's start.
+ * Watches a range, opening a new stream whenever the current stream fails. Calls `onActive` when a
+ * member has created the watch.
  */
 async function* follow(
   caller: Caller,
   create: Input<WatchCreateRequest>,
   signal: AbortSignal,
-  onCreated: (revision: bigint) => void,
+  onActive: () => void,
 ): AsyncGenerator<EventBatch> {
   // Remember the client's latest revision. Otherwise a watch on a lagging member would start with
   // changes that this client has already seen.
   let { revision: seen, cluster } = caller
-  const age = stopwatch()
   let next = create.start_revision ?? 0n
-  let isCreated = false
+  let isActive = false
+  /** The client's timeout limits the start, and later each unbroken series of rejected logins. */
+  let waited = stopwatch()
   for (let failures = 0; ; failures++) {
     let error: QuorateError
+    let isCreated = false
     const streamAge = stopwatch()
     const buffer = new MessageBuffer()
     const request = { ...create, start_revision: next, progress_notify: true, fragment: true }
     const stream = await caller.open(Watch, { create_request: request }, signal, buffer)
     buffer.onFull = stream.close
+    const cancelTimeout = after(caller.timeout / 2, () => buffer.onEnd(timeoutError()))
     try {
       let events: Event[] = []
       for (;;) {
         const message = await buffer.next(signal)
         const revision = revisionOf(message)
         if (message.canceled) throw watchCancelError(message)
-        if (message.created) {
+        if (!isCreated) {
+          if (!message.created) throw foreignResponseError(200)
+          cancelTimeout()
           const { cluster_id: id } = message.header as ResponseHeader
           if (id !== cluster) {
             caller.recordHeader(message)
             // The new cluster's revisions are unrelated, so the watch cannot resume.
-            if (next && cluster) throw new QuorateError('OUT_OF_RANGE', 'the cluster was replaced')
+            if (next && cluster)
+              throw serverError('OUT_OF_RANGE', 'the cluster was replaced', 'clusterReplaced')
             cluster = id
             seen = 0n
           }
-          if (next === 0n) next = revision + 1n
-          if (!isCreated && create.start_revision === undefined && next <= seen) next = seen + 1n
-          if (!isCreated) onCreated(next - 1n)
-          isCreated = true
+          next ||= revision > seen ? revision + 1n : seen + 1n
+          isCreated = isActive = true
+          onActive()
           continue
         }
         // Spreading into `push` would exceed the argument limit for a very large range.
@@ -181,11 +188,15 @@ async function* follow(
     } catch (thrown) {
       if (signal.aborted) return
       error = toError(thrown)
-      const isTimedOut = !isCreated && age() >= caller.timeout
-      if (isTimedOut || !stream.shouldRetry(error)) throw error
     } finally {
+      cancelTimeout()
       stream.close()
     }
+    if (error.reason === 'compacted' || error.reason === 'clusterReplaced') throw error
+    if (isCreated || (isActive && !isRejection(error))) waited = stopwatch()
+    // A restore also deletes the old cluster. The next attempt finds out whether there is a new one.
+    const mayBeReplaced = isCreated && error.reason === 'clusterDeleted'
+    if (!(mayBeReplaced || stream.shouldRetry(error)) || waited() >= caller.timeout) throw error
     if (streamAge() > STABLE_STREAM_MS) failures = 0
     await sleep(backoff(failures, error), signal)
   }
@@ -205,53 +216,68 @@ function watchCancelError({ compact_revision, cancel_reason }: WatchResponse): Q
   return serverError(codeFromGoName(code), text)
 }
 
+/** Starts a watch, and resolves when it is active or has been closed. */
+export function startWatch(
+  caller: Caller,
+  space: KeySpace,
+  keys: Bytes | Range,
+  options: WatchOptions,
+): Promise<Watcher> {
+  return new Promise((resolve, reject) => {
+    const onStart = (error?: unknown): void => (error ? reject(error) : resolve(watcher))
+    const watcher = new Watcher(caller, space, keys, options, onStart)
+  })
+}
+
 /**
- * An async iterable of changes in revision order, returned by `q.watch`. Iteration ends when the
- * watcher is closed or its signal is aborted. The watcher recovers from transient failures, and
- * throws a `QuorateError` in these cases:
+ * An async iterable of changes in revision order, from `await q.watch()`. It allows one loop, and a
+ * second one throws a `TypeError`. The loop ends when the watcher is closed or its signal is
+ * aborted. It continues through any outage, and throws a `QuorateError` in these cases:
  *
- * - The client is not allowed to read the keys.
- * - Changes that were not yet delivered have been compacted. The code is `OUT_OF_RANGE`, and
+ * - The cluster rejects the client, for example because its permission was revoked.
+ * - Changes that were not yet delivered may have been compacted. The code is `OUT_OF_RANGE`, and
  *   `compactRevision` is the oldest available revision.
  * - The cluster was replaced, for example by a restore. The code is `OUT_OF_RANGE`.
- * - The watch could not be created within the client's `timeout`.
  */
 export class Watcher implements AsyncIterable<Change> {
-  /**
-   * Resolves to a revision once the watch is active. Every change after that revision is reported.
-   */
-  readonly started: Promise<bigint>
   readonly #space: KeySpace
   readonly #controller = new AbortController()
   readonly #batches: AsyncGenerator<EventBatch>
   /** The next batch. It is prefetched, so that the watch starts before iteration does. */
   #next: Promise<IteratorResult<EventBatch, void>>
+  #hasLoop = false
 
-  constructor(caller: Caller, space: KeySpace, keys: Bytes | Range, options: WatchOptions) {
+  constructor(
+    caller: Caller,
+    space: KeySpace,
+    keys: Bytes | Range,
+    options: WatchOptions,
+    onStart: (error?: unknown) => void,
+  ) {
     this.#space = space
     const { signal, startRevision, only, previous = false } = options
     const closed = this.#controller.signal
-    if (signal?.aborted) this.close()
-    else signal?.addEventListener('abort', () => this.close(), { once: true, signal: closed })
     closed.addEventListener(
       'abort',
       caller.onClose(() => this.close()),
     )
+    if (signal?.aborted) this.close()
+    else signal?.addEventListener('abort', () => this.close(), { once: true, signal: closed })
     const create = {
       ...space.range(keys),
       start_revision: startRevision,
       prev_kv: previous,
       filters: only && [only === 'put' ? ('NODELETE' as const) : ('NOPUT' as const)],
     }
-    let onCreated = (_: bigint): void => {}
-    this.#batches = follow(caller, create, closed, (revision) => onCreated(revision))
+    this.#batches = follow(caller, create, closed, onStart)
     this.#next = this.#batches.next()
-    this.started = new Promise((resolve, reject) => {
-      onCreated = resolve
-      this.#next.then(() => reject(cancellationError(closed.reason)), reject)
-    })
-    // Avoid an unhandled rejection if the caller never awaits `started`.
-    this.started.catch(() => {})
+    this.#next.then(
+      () => onStart(),
+      (error: unknown) => {
+        this.close()
+        onStart(error)
+      },
+    )
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<Change> {
@@ -263,11 +289,14 @@ export class Watcher implements AsyncIterable<Change> {
    * same batch. Save a batch's `revision` to resume later with `startRevision: revision + 1n`.
    *
    * ```ts
-   * for await (const { revision, changes } of q.watch({ prefix: 'flags/' }).batches())
+   * const watcher = await q.watch({ prefix: 'flags/' })
+   * for await (const { revision, changes } of watcher.batches())
    *   console.log(changes.length, 'changes up to', revision)
    * ```
    */
   async *batches(): AsyncGenerator<ChangeBatch> {
+    if (this.#hasLoop) invalid('watch: a watch allows only one loop. Start one watch per loop')
+    this.#hasLoop = true
     try {
       for (;;) {
         const { done, value } = await this.#next
@@ -287,7 +316,7 @@ export class Watcher implements AsyncIterable<Change> {
    * Stops the watch. Leaving a `for await` loop over the watcher also stops it.
    *
    * ```ts
-   * const watcher = q.watch('flags/dark')
+   * const watcher = await q.watch('flags/dark')
    * setTimeout(() => watcher.close(), 60_000)
    * ```
    */

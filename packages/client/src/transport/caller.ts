@@ -1,9 +1,11 @@
 /** Sends calls to a cluster, with endpoint failover, safe retries and token renewal. */
+import { trimToken } from '../base/check.ts'
 import {
   cancellationError,
   foreignResponseError,
   isLoadShedding,
   isOverload,
+  isRejection,
   QuorateError,
   toError,
 } from '../base/errors.ts'
@@ -27,7 +29,8 @@ import type { Listener, Stream, Transport } from './transport.ts'
 export interface Credentials {
   /**
    * A key from `quorate api-key create`. It needs no login, so it is the best choice for a Worker,
-   * a server or a CI job. Only Quorate supports it.
+   * a server or a CI job. Only Quorate supports it. `connect` trims it, and throws if it is
+   * malformed.
    */
   readonly apiKey?: string | undefined
   readonly username?: string | undefined
@@ -79,7 +82,7 @@ export interface ReadOptions extends CallOptions {
  */
 export type Scope = () => Promise<string | null>
 
-interface Context extends CallOptions {
+export interface Context extends CallOptions {
   /** The minimum revision that a member must have applied before it serves the read. */
   readonly minRevision?: bigint | undefined
   /**
@@ -87,6 +90,11 @@ interface Context extends CallOptions {
    * one more without a delay, and stops at once if the cluster is overloaded.
    */
   readonly isRefresh?: boolean
+  /**
+   * Marks a call that keeps a lease or a lock. It is retried through any outage, and is exempt from
+   * the retry budget, so that other calls cannot make a lease expire.
+   */
+  readonly isRenewal?: boolean
 }
 
 /** Identifies a client's latest write, so that its caches can tell whether they include it. */
@@ -178,7 +186,13 @@ export class Caller {
   async call<Request, Response>(
     rpc: Rpc<Request, Response>,
     request: Input<Request>,
-    { signal, timeout = this.timeout, minRevision, isRefresh }: Context = {},
+    {
+      signal,
+      timeout = this.timeout,
+      minRevision,
+      isRefresh,
+      isRenewal = rpc.path === LeaseKeepAlive.path,
+    }: Context = {},
   ): Promise<Response> {
     const requestId = rpc.writes && crypto.getRandomValues(new Uint8Array(16))
     const age = stopwatch()
@@ -224,13 +238,12 @@ export class Caller {
         if (isShed && unknownOutcome === undefined) firstSentAt = undefined
         const isImmediate = isRefresh ? !isLastRefresh : failures < this.#transports.length
         delayMs = isImmediate && !isShed ? 0 : backoff(failures, error)
-        // Keepalives are exempt from the budget, so that other calls cannot make a lease expire.
-        const isFree = rpc.path === LeaseKeepAlive.path || (!isShed && failures <= FREE_RETRIES)
+        const isFree = isRenewal || (!isShed && failures <= FREE_RETRIES)
         const shouldStop = isLast || signal?.aborted || age() + delayMs >= timeout
         if (
           shouldStop ||
           (isRefresh && isOverload(error)) ||
-          !this.#shouldRetry(error, transport, token) ||
+          !this.#shouldRetry(error, transport, token, isRenewal) ||
           // A token that has merely expired must not look like a rejection.
           (isLastRefresh && !(needsLogin(error) && failures <= this.#transports.length + 2)) ||
           !(isFree || this.#trySpend(isShed ? SHED_RETRY_MS : RETRY_MS))
@@ -260,7 +273,8 @@ export class Caller {
     const { closeCount } = this
     const transport = this.#transport
     let token: string | undefined
-    const shouldRetry = (error: QuorateError): boolean => this.#shouldRetry(error, transport, token)
+    const shouldRetry = (error: QuorateError): boolean =>
+      this.#shouldRetry(error, transport, token, true)
     try {
       token = await this.#tokenFor(transport, signal)
       signal.throwIfAborted()
@@ -285,9 +299,16 @@ export class Caller {
 
   /**
    * Reports whether a retry may succeed. It also prepares for the retry by discarding a rejected
-   * token or switching to the next endpoint.
+   * token or switching to the next endpoint. Background work has no caller that could try again, so
+   * it is retried unless the cluster has rejected it.
    */
-  #shouldRetry(error: QuorateError, transport: Transport, token: string | undefined): boolean {
+  #shouldRetry(
+    error: QuorateError,
+    transport: Transport,
+    token: string | undefined,
+    isBackground = false,
+  ): boolean {
+    const isOutage = isBackground && !isRejection(error)
     if (needsLogin(error)) {
       const { apiKey, username, token: configuredToken } = this.#credentials
       // An API key outlives the auth change that raced with the call.
@@ -302,9 +323,9 @@ export class Caller {
     if (error.reason === 'streamExpired' || isLoadShedding(error)) return true
     const isUnreachable = error.code === 'UNAVAILABLE' || error.code === 'DEADLINE_EXCEEDED'
     // Another call may have failed over already.
-    if (isUnreachable && transport === this.#transport)
+    if ((isUnreachable || (isOutage && !error.retryable)) && transport === this.#transport)
       this.#preferred = (this.#preferred + 1) % this.#transports.length
-    return error.retryable
+    return isOutage || error.retryable
   }
 
   /** Charges `ms` to the retry budget. Returns false if the budget does not cover it. */
@@ -380,14 +401,15 @@ export class Caller {
     const { apiKey, username: name, password, token = apiKey } = this.#credentials
     const { signal, release } = createDeadline(this.timeout, undefined)
     try {
-      if (typeof token === 'function') return await abortable(signal, Promise.resolve(token()))
+      if (typeof token === 'function')
+        return trimToken(await abortable(signal, Promise.resolve(token())))
       if (token !== undefined || name === undefined) return token ?? null
       const response = await transport.call(
         Authenticate,
         { name, password },
         { token: undefined, signal },
       )
-      if (!response.token) throw foreignResponseError()
+      if (!response.token) throw foreignResponseError(200)
       return response.token
     } catch (thrown) {
       const error = toError(thrown)

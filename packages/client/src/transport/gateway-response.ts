@@ -1,5 +1,5 @@
 /** Parses the JSON responses of etcd's gateway, which contain either a result or an error. */
-import { codeOf, excerpt, QuorateError, serverError } from '../base/errors.ts'
+import { codeOf, foreignResponseError, type QuorateError, serverError } from '../base/errors.ts'
 
 interface GatewayError {
   readonly code?: number
@@ -34,7 +34,10 @@ export function parseBody(text: string): GatewayResponse | undefined {
 export function findGatewayError(response: GatewayResponse | undefined): GatewayError | undefined {
   const error =
     typeof response?.error === 'object' ? response.error : (response as GatewayError | undefined)
-  return (error?.grpc_code ?? error?.code) === undefined ? undefined : error
+  const code = error?.grpc_code ?? error?.code
+  // Many proxies use the same fields, with an HTTP status or a name as the code.
+  const isStatus = typeof code === 'number' && code >= 1 && code <= 16
+  return isStatus && typeof (error?.message ?? '') === 'string' ? error : undefined
 }
 
 /**
@@ -42,13 +45,8 @@ export function findGatewayError(response: GatewayResponse | undefined): Gateway
  * status and the start of the body.
  */
 export function errorFromBody(text: string, response?: Response): QuorateError {
-  const status = response?.status ?? 500
   const error = findGatewayError(parseBody(text))
-  if (error === undefined) {
-    const isBusy = status === 429 || status >= 500
-    const message = `unexpected HTTP ${status} response${excerpt(text)}`
-    return new QuorateError(isBusy ? 'UNAVAILABLE' : 'UNKNOWN', message)
-  }
+  if (error === undefined) return foreignResponseError(response?.status ?? 200, text)
   const reason = error.reason ?? response?.headers.get('quorate-reason')
   const retryAfter = 1000 * Number(response?.headers.get('retry-after'))
   const code = codeOf(error.grpc_code ?? error.code)

@@ -3,7 +3,6 @@
 import {
   describe,
   type ErrorOutcome,
-  foreignResponseError,
   isLoadShedding,
   QuorateError,
   toError,
@@ -76,7 +75,6 @@ export class HTTPTransport implements Transport {
       const { cluster_id, revision } = Object(Object(message).header)
       if (cluster_id || revision || (message && !HAS_HEADER.test(rpc.path)))
         return fromJSON(rpc.response, message)
-      throw foreignResponseError(rpc.writes && 'unknown', text)
     }
     const error = errorFromBody(text, response)
     if (!rpc.writes) throw error
@@ -114,9 +112,11 @@ export class HTTPTransport implements Transport {
       const response = await fetch(`${this.#root}/version`, { signal }).catch((cause: unknown) => {
         throw toError(cause)
       })
-      if (!response.ok) throw errorFromBody(await response.text().catch(() => ''), response)
-      await response.body?.cancel()
-      this.#isQuorate = response.headers.has('quorate-version')
+      const text = await response.text().catch(() => '')
+      const isQuorate = response.headers.has('quorate-version')
+      const isCluster = isQuorate || Object(parseBody(text)).etcdserver
+      if (!response.ok || !isCluster) throw errorFromBody(text, response)
+      this.#isQuorate = isQuorate
     }
     return this.#isQuorate
   }

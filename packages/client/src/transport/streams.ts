@@ -12,6 +12,8 @@ import { startWatchdog } from './watchdog.ts'
 
 /** A watch request that etcd replies to immediately, used as a ping. */
 const PROGRESS_REQUEST = '{"progress_request":{}}'
+/** How long a WebSocket may take to open before the stream uses a POST, in milliseconds. */
+const OPEN_MS = 5000
 
 /** Optional replacements for the global `fetch` and `WebSocket`. */
 export interface Platform {
@@ -78,10 +80,15 @@ function unavailable(error: string): QuorateError {
  */
 function openSocket(options: ChannelOptions): Channel {
   const { platform, token, first, heartbeat, isQuorate, onText, onEnd } = options
-  const WebSocketClass = platform.WebSocket ?? globalThis.WebSocket
-  if (WebSocketClass === undefined) return openPost(options)
+  const { WebSocket: WebSocketClass = globalThis.WebSocket } = platform
   const protocols = token === undefined ? [] : ['Bearer', token]
-  const socket = new WebSocketClass(options.url.replace(/^http/, 'ws'), protocols)
+  let socket: WebSocket
+  try {
+    socket = new WebSocketClass(options.url.replace(/^http/, 'ws'), protocols)
+  } catch {
+    // The runtime has no WebSocket, or the token has a character that only a header allows.
+    return openPost(options)
+  }
   /** Messages to send when the socket opens. Undefined once it is open. */
   let queued: string[] | undefined = [first]
   let fallback: Channel | undefined
@@ -109,7 +116,7 @@ function openSocket(options: ChannelOptions): Channel {
       () => {},
     )
   }
-  const watchdog = startWatchdog(heartbeat, ping, () => end('the stream timed out'))
+  const watchdog = startWatchdog(heartbeat, ping, () => end('the stream timed out'), OPEN_MS)
   socket.addEventListener('open', () => {
     watchdog.reset()
     for (const text of queued ?? []) socket.send(text)

@@ -15,8 +15,7 @@ async function writeWithSession(key: string): Promise<number | undefined> {
   const client =
     shared.get(key) ?? connect({ url, username: 'root', password, session: true, timeout: 1e7 })
   shared.set(key, client)
-  const watcher = client.watch(key)
-  await Promise.all([watcher.started, client.get(key)])
+  const [watcher] = await Promise.all([client.watch(key), client.get(key)])
   await client.put(key, '')
   for await (const { entry } of watcher) return entry?.version
 }
@@ -50,8 +49,7 @@ const routes: Readonly<Record<string, (q: Client, key: string) => Promise<unknow
     return q.get(key).text()
   },
   async watch(q, key) {
-    const watcher = q.watch(key)
-    await watcher.started
+    const watcher = await q.watch(key)
     await q.put(key, '1')
     for await (const { entry } of watcher) return entry?.text()
   },

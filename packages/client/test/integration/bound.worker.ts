@@ -102,17 +102,15 @@ const routes: Readonly<Record<string, Route>> = {
     return keys.map((key) => new TextDecoder().decode(key))
   },
   async watch(q, key) {
-    const watcher = q.watch(key)
-    await watcher.started
+    const watcher = await q.watch(key)
     await q.put(key, '1')
     for await (const { entry } of watcher) return entry?.text()
   },
   async next(q, key) {
-    for await (const { entry } of q.watch(key)) return entry?.text()
+    for await (const { entry } of await q.watch(key)) return entry?.text()
   },
   async listen(q, key) {
-    const watcher = q.watch(key)
-    await watcher.started
+    await q.watch(key)
     return 'watch started'
   },
   async lock(q, key) {

@@ -18,8 +18,7 @@ beforeAll(() => {
 
 const PAGE = `import { connect } from ${JSON.stringify(fileURLToPath(new URL('../../src/index.ts', import.meta.url)))}
 const q = connect({ url: new URLSearchParams(location.search).get('cluster') })
-const watcher = q.watch('greeting')
-await watcher.started
+const watcher = await q.watch('greeting')
 await using lock = await q.lock('page')
 await q.put('greeting', 'Hello from a page', { if: lock.guard() })
 for await (const { entry } of watcher) {

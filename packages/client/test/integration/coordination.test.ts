@@ -1,10 +1,9 @@
-/** Locks, elections, software transactional memory (`stm`) and mirrors. */
+/** Locks, elections and software transactional memory (`stm`). */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { bytes } from '../../../../test/harness/encoding.ts'
-import { type Client, connect, type Entry, type Mirror, op } from '../../src/index.ts'
+import { type Client, connect, op } from '../../src/index.ts'
 import { LeaseRevoke, Lock } from '../../src/rpc.ts'
 import { type Server, targets } from './servers.ts'
-import { Wire } from './wire.ts'
 
 describe.each(targets)('$name via $transport', ({ start, options }) => {
   let server: Server
@@ -17,12 +16,6 @@ describe.each(targets)('$name via $transport', ({ start, options }) => {
     q.close()
     return server.stop()
   })
-
-  async function throughWire(): Promise<{ wire: Wire; q: Client }> {
-    const wire = await Wire.to(server.url)
-    onTestFinished(() => wire.close())
-    return { wire, q: connect({ url: wire.url, ...options }) }
-  }
 
   describe('a lock', () => {
     test('has one holder at a time, in arrival order', async () => {
@@ -94,7 +87,7 @@ describe.each(targets)('$name via $transport', ({ start, options }) => {
       expect(await q.count({ prefix: 'given-up/' })).toBe(1)
     })
 
-    test('is released if the caller aborts after its key was queued under a shared lease', async () => {
+    test('is released if the caller aborts after its key was queued', async () => {
       const controller = new AbortController()
       const aborting = connect({
         url: server.url,
@@ -107,10 +100,9 @@ describe.each(targets)('$name via $transport', ({ start, options }) => {
         },
       })
       onTestFinished(() => aborting.close())
-      const lease = await aborting.lease(30)
-      await expect(
-        aborting.lock('half-way', { lease, signal: controller.signal }),
-      ).rejects.toMatchObject({ code: 'CANCELLED' })
+      await expect(aborting.lock('half-way', { signal: controller.signal })).rejects.toMatchObject({
+        code: 'CANCELLED',
+      })
       await using lock = await q.lock('half-way', { timeout: 20_000 })
       expect(lock.lost.aborted).toBe(false)
     })
@@ -146,11 +138,9 @@ describe.each(targets)('$name via $transport', ({ start, options }) => {
     ])('named %s fails if the key %s exists under it', async (name, child, putOptions) => {
       const key = `${name}/${child}`
       await q.put(key, '', putOptions)
-      await using lease = await q.lease(30)
       const election = q.election(name)
       for (const call of [
-        ...[() => q.lock(name), () => q.lock(name, { lease }), () => election.campaign('me')],
-        ...[() => q.tryLock(name), () => q.tryLock(name, { lease })],
+        ...[() => q.lock(name), () => q.tryLock(name), () => election.campaign('me')],
         ...[() => election.leader(), () => election.observe().next()],
       ])
         await expect(call()).rejects.toMatchObject(inUse(key))
@@ -170,15 +160,6 @@ describe.each(targets)('$name via $transport', ({ start, options }) => {
       await using outer = await q.lock('outer')
       await using again = await q.lock('outer/inner')
       expect(again.fence).toBeGreaterThan(outer.fence)
-    })
-
-    test('can use the caller’s lease, is reentrant for that lease, and does not revoke it', async () => {
-      await using lease = await q.lease(10)
-      const lock = await q.lock('own-lease', { lease })
-      expect((await q.lock('own-lease', { lease })).fence).toBe(lock.fence)
-      await lock.release()
-      expect(await q.count({ prefix: 'own-lease/' })).toBe(0)
-      await q.put('still', 'there', { lease })
     })
   })
 
@@ -260,56 +241,6 @@ describe.each(targets)('$name via $transport', ({ start, options }) => {
       expect([sum, runs]).toEqual(['4', 2])
       expect(await s.get('a')).toBeNull()
       expect(await s.get('sum').text()).toBe('4')
-    })
-  })
-
-  describe('a mirror', () => {
-    const texts = (entries: Iterable<Entry>) =>
-      Object.fromEntries([...entries].map((entry) => [entry.key, entry.text()]))
-
-    async function openMirror(
-      client: Client,
-      prefix: string,
-      changedKeys: string[] = [],
-    ): Promise<Mirror> {
-      const mirror = await client.mirror(prefix, { onChange: (keys) => changedKeys.push(...keys) })
-      onTestFinished(() => mirror.close())
-      return mirror
-    }
-
-    test('loads the current keys and follows changes', async () => {
-      await q.put('flags/dark', 'on')
-      await q.put('flags/beta', 'off')
-      const changedKeys: string[] = []
-      const flags = await openMirror(q, 'flags/', changedKeys)
-      expect(texts(flags)).toEqual({ 'flags/dark': 'on', 'flags/beta': 'off' })
-      await q.delete('flags/dark')
-      const { revision } = await q.put('flags/beta', 'on')
-      await expect.poll(() => flags.revision).toBe(revision)
-      expect([texts(flags), flags.size, flags.get('flags/dark')]).toEqual([
-        { 'flags/beta': 'on' },
-        1,
-        null,
-      ])
-      expect(changedKeys.slice(-2)).toEqual(['flags/dark', 'flags/beta'])
-    })
-
-    test('reloads if history was compacted while it was disconnected', async () => {
-      const { wire, q: remote } = await throughWire()
-      await q.put('cut/a', '1')
-      await q.put('cut/b', '1')
-      const mirror = await openMirror(remote, 'cut/')
-      wire.state = 'dropResponses'
-      wire.cut()
-      await q.delete('cut/a')
-      await q.put('cut/b', '2')
-      await q.put('cut/c', '2')
-      await q.compact(q.revision)
-      wire.state = 'open'
-      await expect.poll(() => texts(mirror)).toEqual({ 'cut/b': '2', 'cut/c': '2' })
-      await q.put('cut/c', '3')
-      await expect.poll(() => mirror.get('cut/c')?.text()).toBe('3')
-      expect(mirror.ended.aborted).toBe(false)
     })
   })
 })

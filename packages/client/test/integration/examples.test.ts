@@ -96,8 +96,7 @@ test('embedded: counts every visit once, and serves the API under its path prefi
   })
   const q = connect({ url: `${url}/quorate`, session: true })
   onTestFinished(() => q.close())
-  const watcher = q.watch('visits/home')
-  await watcher.started
+  const watcher = await q.watch('visits/home')
   await visit()
   for await (const { entry } of watcher) {
     expect(entry?.text()).toBe('7')

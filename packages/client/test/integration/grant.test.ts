@@ -133,7 +133,8 @@ describe.each(clusters)('$name', ({ name, start }) => {
 
   test('a key with a TTL expires while its client is still open', async () => {
     const { revision } = await q.put('expires', '', { ttl: 2 })
-    for await (const _ of q.watch('expires', { startRevision: revision, only: 'delete' })) break
+    for await (const _ of await q.watch('expires', { startRevision: revision, only: 'delete' }))
+      break
     expect(await q.get('expires')).toBeNull()
   })
 

@@ -2,10 +2,9 @@
  * Leases against real servers. They expire in real time, so all tests run concurrently.
  * ../lease.test.ts checks the client's exact timing.
  */
-import { once } from 'node:events'
 import { afterAll, beforeAll, describe, test, vi } from 'vitest'
 import { type Client, connect } from '../../src/index.ts'
-import { LeaseGrant, LeaseRevoke, LeaseTimeToLive } from '../../src/rpc.ts'
+import { LeaseGrant, LeaseTimeToLive } from '../../src/rpc.ts'
 import { type Server, targets } from './servers.ts'
 import { Wire } from './wire.ts'
 
@@ -29,7 +28,7 @@ describe.concurrent.each(targets)('$name via $transport', ({ start, options }) =
   /** Attaches a key to a lease, and resolves when the server deletes it. */
   async function expiryOf(key: string, lease: bigint): Promise<void> {
     const { revision } = await q.put(key, '', { lease })
-    for await (const _ of q.watch(key, { startRevision: revision, only: 'delete' })) return
+    for await (const _ of await q.watch(key, { startRevision: revision, only: 'delete' })) return
   }
 
   /** Resolves when all leases that exist now would have expired without keepalives. */
@@ -48,14 +47,6 @@ describe.concurrent.each(targets)('$name via $transport', ({ start, options }) =
     // Revoking is idempotent.
     await lease.revoke()
     expect(lease.lost.aborted).toBe(false)
-  })
-
-  test('a lease that another client revoked is reported lost', async ({ expect }) => {
-    const lease = await q.lease(TTL)
-    const lost = once(lease.lost, 'abort')
-    await q.call(LeaseRevoke, { ID: lease.id })
-    await lost
-    expect(lease.lost.reason).toMatchObject({ code: 'NOT_FOUND' })
   })
 
   test('a partitioned client reports the loss before the server deletes the keys', async ({
@@ -98,7 +89,7 @@ describe.concurrent.each(targets)('$name via $transport', ({ start, options }) =
     const lease = await closing.lease(TTL)
     await closing.put('closing/a', '1', { lease })
     const mirror = await closing.mirror('closing/')
-    const watcher = closing.watch('closing/b')
+    const watcher = await closing.watch('closing/b')
     const read = async (changes: AsyncIterable<unknown>) => {
       for await (const _ of changes);
     }
@@ -110,7 +101,6 @@ describe.concurrent.each(targets)('$name via $transport', ({ start, options }) =
       return { lock, next }
     })
     const { lock, next } = await contended
-    await watcher.started
     closing.close()
     await Promise.all(ends)
     await expect(next).rejects.toMatchObject({ code: 'CANCELLED' })

@@ -77,7 +77,7 @@ export async function main(): Promise<string> {
   if (!seat.succeeded) return seat.results[0]?.text() ?? ''
   const revision: bigint = seat.results[0].revision
   const { members } = await q.call(MemberList, {})
-  for await (const { entry } of q.watch({ prefix: 'a' }, { startRevision: revision })) return entry?.text() ?? ''
+  for await (const { entry } of await q.watch({ prefix: 'a' }, { startRevision: revision })) return entry?.text() ?? ''
   return members[0]?.name ?? ''
 }
 main().catch((error: unknown) => {

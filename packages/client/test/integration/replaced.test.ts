@@ -92,14 +92,12 @@ test('a mirror reloads from the replacement', async () => {
 
 test('an existing watch fails instead of resuming, and a new watch receives changes', async () => {
   const { q, replace } = client()
-  const watcher = q.watch('flags/light')
-  await watcher.started
+  const watcher = await q.watch('flags/light')
   replace()
   await expect(watcher[Symbol.asyncIterator]().next()).rejects.toMatchObject({
     code: 'OUT_OF_RANGE',
   })
-  const fresh = q.watch('flags/light')
-  await fresh.started
+  const fresh = await q.watch('flags/light')
   await q.put('flags/light', 'on')
   for await (const { entry } of fresh) {
     expect(entry?.text()).toBe('on')
@@ -111,8 +109,7 @@ test('a new watch receives changes before the replacement reaches the originalâ€
   const { q, replace } = client()
   await q.get('flags/dark')
   replace()
-  const watcher = q.watch('flags/loud')
-  await watcher.started
+  const watcher = await q.watch('flags/loud')
   await q.put('flags/loud', 'on')
   for await (const { entry } of watcher) {
     expect(entry?.text()).toBe('on')

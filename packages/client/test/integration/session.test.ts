@@ -135,9 +135,8 @@ test('a session continues with a new token when the old one is invalidated', asy
   const { q, seen } = client(secured.url, { username: 'ann', password, session: true })
   await awaitSession(q, seen)
   await q.put('a', '1')
-  const watcher = q.watch('a')
+  const watcher = await q.watch('a')
   onTestFinished(() => watcher.close())
-  await watcher.started
   // This invalidates all of ann's tokens.
   await root.call(UserChangePassword, { name: 'ann', password })
   await q.put('a', '2')

@@ -53,7 +53,7 @@ describe.each(clusters)('$name', ({ start }) => {
   test('a watch’s batches and changes are serializable, with binary keys', async () => {
     const [bytes, key] = [Uint8Array.of(255), { $base64: '/w==' }]
     const { revision } = await q.put(bytes, '1')
-    using watcher = q.watch(bytes, { startRevision: revision })
+    using watcher = await q.watch(bytes, { startRevision: revision })
     const { value: batch } = await watcher.batches().next()
     const entry = created(key, '1', revision)
     const change = { type: 'put', key, revision: entry.revision, entry, previous: null }
@@ -84,7 +84,7 @@ describe.each(clusters)('$name', ({ start }) => {
     await q.put('old', '1')
     const { revision } = await q.put('old', '2')
     await q.compact(revision)
-    const watcher = q.watch('old', { startRevision: revision - 1n })
+    const watcher = await q.watch('old', { startRevision: revision - 1n })
     expect(await watcher.batches().next().catch(json)).toEqual({
       name: 'QuorateError',
       code: 'OUT_OF_RANGE',

@@ -40,8 +40,7 @@ test('killLeader() elects a new leader without losing data', async () => {
   const q = cluster.connect()
   await q.put('a', '1')
   const leader = await cluster.leader()
-  const watcher = q.watch('a')
-  await watcher.started
+  const watcher = await q.watch('a')
   expect(await cluster.killLeader()).toBe(leader)
   expect(await cluster.leader()).not.toBe(leader)
   await q.put('a', '2')

@@ -1,11 +1,10 @@
-/** Watches deliver every change once and in order, despite network and server failures. */
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+/** The connections behind a watch. promises.ts has what a watch delivers. */
+import { afterAll, beforeAll, describe, test, vi } from 'vitest'
 import {
   type Change,
   type Client,
   type ConnectOptions,
   connect,
-  QuorateError,
   type Watcher,
 } from '../../src/index.ts'
 import { BlockedWebSocket } from '../scripted.ts'
@@ -60,65 +59,6 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
     return { wire, q: client({ ...options, url: wire.url }) }
   }
 
-  describe.each(transports)(
-    'via $transport',
-    { concurrent: false },
-    ({ transport, ...settings }) => {
-      const options = { ...settings, prefix: `${transport}/` }
-
-      test('delivers later puts and deletes, with the previous values', async ({ expect }) => {
-        const q = client(options).namespace('changes/')
-        await q.put('a', 'old')
-        const watcher = q.watch({ prefix: '' }, { previous: true })
-        const { changes } = collect(watcher)
-        const startRevision = await watcher.started
-        const { revision } = await q.put('a', '1')
-        await q.delete('a')
-        await expect.poll(() => changes.length).toBe(2)
-        expect(changes).toMatchObject([
-          { type: 'put', key: 'a', revision },
-          { type: 'delete', key: 'a', entry: null, revision: revision + 1n },
-        ])
-        expect(changes.map(({ previous }) => previous?.text())).toEqual(['old', '1'])
-        expect(revision).toBeGreaterThan(startRevision)
-      })
-
-      test('starts at a past revision and filters by event type', async ({ expect }) => {
-        const q = client(options).namespace('past/')
-        const { revision } = await q.put('a', '1')
-        await q.put('b', '2')
-        await q.delete('a')
-        const { changes } = collect(
-          q.watch({ prefix: '' }, { startRevision: revision, only: 'put' }),
-        )
-        await expect.poll(() => values(changes)).toEqual(['1', '2'])
-      })
-
-      test('starts once it can connect if its first connection breaks', async ({ expect }) => {
-        const direct = client({ prefix: options.prefix })
-        await direct.put('first', '1')
-        const { wire, q } = await throughWire(options)
-        const { changes } = collect(q.watch('reconnect', { startRevision: direct.revision + 1n }))
-        wire.cut()
-        const second = collect(q.watch('reconnect', { startRevision: direct.revision + 1n }))
-        wire.cut()
-        await direct.put('reconnect', '1')
-        await expect.poll(() => [values(changes), values(second.changes)]).toEqual([['1'], ['1']])
-      })
-
-      test('ends without an error when its signal aborts', async ({ expect }) => {
-        const controller = new AbortController()
-        const q = client(options)
-        const watcher = q.watch('a', { signal: controller.signal })
-        const { end } = collect(watcher)
-        await watcher.started
-        controller.abort()
-        expect(await end).toBeUndefined()
-        expect(await collect(q.watch('a', { signal: controller.signal })).end).toBeUndefined()
-      })
-    },
-  )
-
   // These tests wait for heartbeats and reconnects, so they run concurrently.
   describe.each(transports)('via $transport, over time', ({ transport, ...settings }) => {
     const options = { ...settings, prefix: `${transport}/` }
@@ -127,27 +67,10 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
       direct = client({ prefix: options.prefix })
     })
 
-    test('neither skips nor repeats changes when its connection breaks repeatedly', async ({
-      expect,
-    }) => {
-      const { wire, q } = await throughWire(options)
-      const watcher = q.watch({ prefix: 'broken/' })
-      const { changes } = collect(watcher)
-      await watcher.started
-      const expected: string[] = []
-      for (let i = 0; i < 60; i++) {
-        expected.push(String(i))
-        await direct.put('broken/a', String(i))
-        if (i % 7 === 3) wire.cut()
-      }
-      await expect.poll(() => values(changes)).toEqual(expected)
-    })
-
     test('detects a silently dropped connection and resumes', async ({ expect }) => {
       const { wire, q } = await throughWire({ ...options, heartbeat: HEARTBEAT_MS })
-      const watcher = q.watch('silent')
+      const watcher = await q.watch('silent')
       const { changes } = collect(watcher)
-      await watcher.started
       await direct.put('silent', '1')
       await expect.poll(() => values(changes)).toEqual(['1'])
       wire.state = 'silent'
@@ -182,9 +105,8 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
         fetch: countingFetch,
         ...options,
       })
-      const watcher = q.watch('quiet')
+      const watcher = await q.watch('quiet')
       const { changes } = collect(watcher)
-      await watcher.started
       // A POST cannot be pinged, so the client renews it.
       await expect.poll(() => (transport === 'POST' ? posts : pings)).toBeGreaterThan(2)
       await direct.put('quiet', '1')
@@ -193,14 +115,13 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
 
     test('closes its connection even if changes are still unread', async ({ expect }) => {
       const { wire, q } = await throughWire(options)
-      const watcher = q.watch('left')
-      const closed = q.watch('left')
-      await Promise.all([watcher.started, closed.started])
+      const watcher = await q.watch('left')
+      const closed = await q.watch('left')
       for (const value of ['1', '2', '3']) await direct.put('left', value)
       for await (const { entry } of watcher) {
         expect(entry?.text()).toBe('1')
         // Lets the other two changes arrive.
-        for await (const later of q.watch('left', { startRevision: entry?.revision }))
+        for await (const later of await q.watch('left', { startRevision: entry?.revision }))
           if (later.entry?.text() === '3') break
         break
       }
@@ -215,8 +136,9 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
   test('slow readers receive every change on every transport', { concurrent: false }, async ({
     expect,
   }) => {
-    const watchers = transports.map(({ transport: _, ...options }) => client(options).watch('slow'))
-    await Promise.all(watchers.map(({ started }) => started))
+    const watchers = await Promise.all(
+      transports.map(({ transport: _, ...options }) => client(options).watch('slow')),
+    )
     const direct = client()
     for (let i = 0; i < 1300; i += 50)
       await Promise.all(Array.from({ length: 50 }, () => direct.put('slow', 'x')))
@@ -231,18 +153,4 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
       expect(count).toBe(1300)
     }
   })
-
-  test.for(transports)(
-    'a watch via $transport that starts at a compacted revision reports the compact revision',
-    { concurrent: false },
-    async ({ transport: _, ...options }) => {
-      const q = client(options)
-      const { revision } = await q.put('compacted', '1')
-      await q.put('compacted', '2')
-      await q.compact(q.revision)
-      const error = await collect(q.watch('compacted', { startRevision: revision })).end
-      expect(error).toBeInstanceOf(QuorateError)
-      expect(error).toMatchObject({ code: 'OUT_OF_RANGE', compactRevision: q.revision })
-    },
-  )
 })

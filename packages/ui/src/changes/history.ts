@@ -166,7 +166,7 @@ async function waitForChange(
   const done = new AbortController()
   const options = { startRevision: revision + 1n, signal: AbortSignal.any([signal, done.signal]) }
   const waits = readableSpans(session, range).map(async (span) => {
-    for await (const _ of session.client.watch(toClientRange(span), options)) return
+    for await (const _ of await session.client.watch(toClientRange(span), options)) return
   })
   try {
     await Promise.race(waits)

@@ -35,18 +35,18 @@ function useEntry(session: Session, raw: Raw) {
   const retries = useRetry(failed)
   useEffect(() => {
     const key = toBytes(raw)
-    const watcher = session.client.watch(key)
-    let isStopped = false
+    const stopped = new AbortController()
+    const { signal } = stopped
     // `follow` reports the error if the cluster is unreachable.
     const readLocal = () =>
       session.client.get(key, { consistency: 'serializable' }).then(setLocal, () => {})
     const timer = setTimeout(readLocal, QUORUM_WAIT_MS)
     const follow = async () => {
-      await watcher.started
+      const watcher = await session.client.watch(key, { signal })
       let newest = await session.client.get(key)
       const seen = session.client.revision
       clearTimeout(timer)
-      if (isStopped) return
+      if (signal.aborted) return
       setFailed(null)
       setEntry(newest)
       for await (const change of watcher) {
@@ -56,11 +56,10 @@ function useEntry(session: Session, raw: Raw) {
         setEntry(newest)
       }
     }
-    follow().catch((thrown) => isStopped || setFailed({ message: describeError(thrown) }))
+    follow().catch((thrown) => signal.aborted || setFailed({ message: describeError(thrown) }))
     return () => {
-      isStopped = true
       clearTimeout(timer)
-      watcher.close()
+      stopped.abort()
     }
   }, [session, raw, retries])
   const isStale = entry === undefined && local !== undefined

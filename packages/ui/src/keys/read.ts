@@ -79,11 +79,9 @@ export async function follow(
   options: WatchOptions,
   onChanges: (changes: readonly Change[]) => void,
 ): Promise<void> {
-  const watchers = readableSpans(session, range).map((span) =>
-    session.client.watch(toClientRange(span), options),
-  )
   await Promise.all(
-    watchers.map(async (watcher) => {
+    readableSpans(session, range).map(async (span) => {
+      const watcher = await session.client.watch(toClientRange(span), options)
       for await (const { changes } of watcher.batches()) onChanges(changes)
     }),
   )

@@ -1,0 +1,324 @@
+/**
+ * What the client promises on every transport. Each case returns what it saw as JSON, so that it
+ * can also run inside a Worker. promises.test.ts runs them.
+ */
+import { prefixEnd, toBytes } from '../../src/base/keys.ts'
+import { sleep } from '../../src/base/time.ts'
+import { type Client, op, type QuorateError, type Watcher } from '../../src/index.ts'
+import { LeaseRevoke, RoleGrantPermission, RoleRevokePermission } from '../../src/rpc.ts'
+import type { ErrorPage, Network } from './network.ts'
+
+interface World {
+  /** The client under test. Its user has the role `app`, which may use the keys under `app/`. */
+  readonly q: Client
+  /** The faults of `q`. */
+  readonly network: Network
+  /** A client of root, without faults. */
+  readonly other: Client
+  /** The prefix of both clients. */
+  readonly prefix: string
+}
+
+export interface Case {
+  readonly run: (world: World) => Promise<unknown>
+  readonly expected: unknown
+  /** Set if the case compacts or changes permissions, which would disturb other cases. */
+  readonly runsAlone?: true
+  /** The first part of the prefix. Default: `app`. */
+  readonly folder?: string
+  /** Why the case does not apply to etcd. */
+  readonly notOnEtcd?: string
+}
+
+/** In seconds. A lease is lost if a busy machine stalls for about half of this. */
+const TTL = 18
+const ALL = { prefix: '' }
+const BAD_GATEWAY = { status: 502, body: 'Bad gateway' }
+const ERROR_PAGES: readonly ErrorPage[] = [
+  { status: 404, body: '<h1>Not found</h1>' },
+  { status: 200, body: '{"result":{}}' },
+  { status: 403, body: '{"code":7,"message":"Blocked"}' },
+]
+
+async function until(condition: () => unknown): Promise<void> {
+  for (let polls = 0; !(await condition()); polls++) {
+    if (polls > 2000) throw new Error(`never true: ${condition}`)
+    await sleep(25)
+  }
+}
+
+/** Returns the values that a watch delivers, up to and including `last`. */
+async function valuesUntil(watcher: Watcher, last: string): Promise<(string | null)[]> {
+  const values: (string | null)[] = []
+  for await (const { entry } of watcher) {
+    values.push(entry?.text() ?? null)
+    if (values.at(-1) === last) break
+  }
+  return values
+}
+
+/** Returns a field of the error that `work` throws. */
+async function thrown(field: keyof QuorateError, work: () => unknown): Promise<unknown> {
+  try {
+    await work()
+    return 'no error'
+  } catch (error) {
+    return (error as QuorateError)[field]
+  }
+}
+
+/** Serves `page` until two requests have received it. */
+async function outage(network: Network, page: ErrorPage): Promise<void> {
+  const { failures } = network
+  network.fail(page)
+  await until(() => network.failures >= failures + 2)
+  network.recover()
+}
+
+const numbers = (length: number) => Array.from({ length }, (_, i) => String(i))
+
+const WATCHES: Record<string, Case> = {
+  'a slow watch delivers the next write of any client, and no earlier one of its own': {
+    async run({ q, network, other }) {
+      await q.put('k', 'old')
+      network.streamDelay = 300
+      const watcher = await q.watch('k')
+      await other.put('k', 'theirs')
+      await q.delete('k')
+      await q.put('k', 'mine')
+      return valuesUntil(watcher, 'mine')
+    },
+    expected: ['theirs', null, 'mine'],
+  },
+  'a watch without await throws': {
+    run: ({ q }) => thrown('message', () => valuesUntil(q.watch('k') as never, '')),
+    expected: 'watch: missing await. Use for await (const change of await q.watch(key))',
+  },
+  'a second loop over a watch throws, and the first misses nothing': {
+    async run({ q }) {
+      const watcher = await q.watch('k')
+      const first = valuesUntil(watcher, '2')
+      const second = await thrown('name', () => watcher.batches().next())
+      for (const value of numbers(3)) await q.put('k', value)
+      return [second, await first, await thrown('name', () => valuesUntil(watcher, ''))]
+    },
+    expected: ['TypeError', numbers(3), 'TypeError'],
+  },
+  'a watch replays from a revision, with a filter and the previous entry': {
+    async run({ q }) {
+      const { revision: startRevision } = await q.put('a', '1')
+      const { revision } = await q.delete('a')
+      await q.put('b', '2')
+      const puts = await valuesUntil(await q.watch(ALL, { startRevision, only: 'put' }), '2')
+      for await (const c of await q.watch(ALL, { startRevision, only: 'delete', previous: true }))
+        return [puts, c.type, c.key, c.entry, c.previous?.text(), c.revision === revision]
+    },
+    expected: [['1', '2'], 'delete', 'a', null, '1', true],
+  },
+  'a watch ends without an error when its signal aborts, also before it has started': {
+    async run({ q }) {
+      const controller = new AbortController()
+      const { signal } = controller
+      const running = valuesUntil(await q.watch('k', { signal }), '')
+      controller.abort()
+      return [await running, await valuesUntil(await q.watch('k', { signal }), '')]
+    },
+    expected: [[], []],
+  },
+  'a watch neither skips nor repeats a change if its connections keep breaking': {
+    async run({ q, network, other }) {
+      const [watcher] = await Promise.all([q.watch('k'), outage(network, BAD_GATEWAY)])
+      const values = valuesUntil(watcher, '29')
+      for (const value of numbers(30)) {
+        if (Number(value) % 7 === 0) network.cut()
+        await other.put('k', value)
+      }
+      return values
+    },
+    expected: numbers(30),
+  },
+  'a quiet watch survives a compaction and a reconnect': {
+    runsAlone: true,
+    notOnEtcd: 'it sends no progress at a compaction',
+    async run({ q, network, other }) {
+      const watcher = await q.watch('k')
+      for (const value of numbers(3)) await other.put('elsewhere', value)
+      await other.compact(other.revision)
+      for await (const { changes } of watcher.batches()) {
+        if (changes.length > 0) return changes.map(({ entry }) => entry?.text())
+        network.cut()
+        await other.put('k', 'after')
+      }
+    },
+    expected: ['after'],
+  },
+  'if missed changes were compacted, a watch throws and a mirror reloads': {
+    runsAlone: true,
+    async run({ q, network, other }) {
+      await other.put('a', '1')
+      const mirror = await q.mirror('')
+      const watcher = await q.watch(ALL)
+      network.fail(BAD_GATEWAY)
+      await other.delete('a')
+      await other.put('b', '1')
+      const { revision } = await other.put('b', '2')
+      await other.compact(revision)
+      network.recover()
+      const oldest = await thrown('compactRevision', () => valuesUntil(watcher, '2'))
+      await until(() => mirror.get('b'))
+      await other.put('c', '3')
+      await until(() => mirror.get('c'))
+      return [oldest === revision, [...mirror].map((entry) => `${entry.key}=${entry.text()}`)]
+    },
+    expected: [true, ['b=2', 'c=3']],
+  },
+  'a mirror follows changes, and throws on reads once it is closed': {
+    async run({ q }) {
+      await q.put('a', '1')
+      const changed: string[] = []
+      const mirror = await q.mirror('', { onChange: (keys) => changed.push(...keys) })
+      await q.delete('a')
+      const { revision } = await q.put('b', '2')
+      await until(() => mirror.revision >= revision)
+      const reads = [() => mirror.get('b')?.text(), () => mirror.size, () => [...mirror].length]
+      const before = reads.map((read) => read())
+      mirror.close()
+      return [changed, before, await Promise.all(reads.map((read) => thrown('code', read)))]
+    },
+    expected: [['a', 'a', 'b'], ['2', 1, 1], Array(3).fill('CANCELLED')],
+  },
+  'a revoked permission ends a watch, a mirror, an observer and a waiter with an error': {
+    runsAlone: true,
+    folder: 'revocable',
+    async run({ q, network, other, prefix }) {
+      const range = { key: toBytes(prefix), range_end: prefixEnd(toBytes(prefix)) }
+      const perm = { ...range, permType: 'READWRITE' } as const
+      await other.call(RoleGrantPermission, { name: 'app', perm })
+      await using _ = await other.lock('l')
+      const [watcher, mirror] = [await q.watch('k'), await q.mirror('k')]
+      const leaders = q.election('e').observe()
+      await leaders.next()
+      const waits = [() => valuesUntil(watcher, ''), () => leaders.next(), () => q.lock('l')]
+      const codes = Promise.all(waits.map((wait) => thrown('code', wait)))
+      await until(async () => (await other.count({ prefix: 'l/' })) === 2)
+      await other.call(RoleRevokePermission, { role: 'app', ...range })
+      // etcd checks a permission only when it creates a watch.
+      network.cut()
+      await until(() => mirror.ended.aborted)
+      return [...(await codes), await thrown('code', () => mirror.get('k'))]
+    },
+    expected: Array(4).fill('PERMISSION_DENIED'),
+  },
+}
+
+const LOCKS: Record<string, Case> = {
+  'concurrent calls of one client hold a lock one at a time, and cannot share a lease': {
+    async run({ q }) {
+      const add = async () => {
+        await using lock = await q.lock('l')
+        const sum = Number(await q.get('sum').text())
+        await q.put('sum', String(sum + 1), { if: lock.guard() })
+      }
+      await Promise.all(numbers(5).map(add))
+      await using lease = await q.lease()
+      const shared = await thrown('name', () => q.lock('l', { lease } as never))
+      return [await q.get('sum').text(), shared]
+    },
+    expected: ['5', 'TypeError'],
+  },
+  'a holder learns that its key was deleted, even if it was written again': {
+    async run({ q, other }) {
+      const leader = await q.election('e').campaign('me', { ttl: TTL })
+      const lock = await q.lock('l', { ttl: TTL })
+      const { lease } = lock
+      await other.delete(ALL, { all: true })
+      await other.put(`l/${lease.id.toString(16)}`, '', { lease })
+      await until(() => leader.lost.aborted && lock.lost.aborted)
+      const write = await thrown('reason', () => q.put('k', '', { if: lock.guard() }))
+      return [leader.lost.reason.reason, lock.lost.reason.reason, write]
+    },
+    expected: ['lockLost', 'lockLost', 'conditionFailed'],
+  },
+  'a lease that another client revoked is reported lost': {
+    async run({ q, other }) {
+      const { id, lost } = await q.lease(TTL)
+      await other.call(LeaseRevoke, { ID: id })
+      await until(() => lost.aborted)
+      return lost.reason.reason
+    },
+    expected: 'leaseNotFound',
+  },
+  'a call is retried through an error page, and applied once': {
+    notOnEtcd: 'it has no idempotency keys',
+    async run({ q, network }) {
+      await q.get('k')
+      const failing = outage(network, { status: 200, body: '<h1>Back soon</h1>' })
+      await q.put('k', '', { if: op.compare('k', 'version', '==', 0) })
+      await failing
+      return (await q.get('k'))?.version
+    },
+    expected: 1,
+  },
+}
+
+function outageCases(page: ErrorPage): Record<string, Case> {
+  const name = `${page.status} ${page.body}`
+  return {
+    [`a watch, a mirror, an observer, a waiter and a cache outlast ${name}`]: {
+      async run({ q, network, other }) {
+        const first = await other.election('e').campaign('first')
+        const [watcher, mirror] = [await q.watch('k'), await q.mirror('k')]
+        const leaders = q.election('e').observe()
+        await leaders.next()
+        const results = Promise.all([
+          valuesUntil(watcher, 'new'),
+          leaders.next().then(({ value }) => value?.text()),
+          q
+            .election('e')
+            .campaign('second', { ttl: 90 })
+            .then(({ lost }) => lost.aborted),
+        ])
+        results.catch(() => {})
+        await until(async () => (await q.count({ prefix: 'e/' })) === 2)
+        const cache = q.cached('k', { fallback: {}, onError: () => {} })
+        network.fail(page)
+        const { stale } = await cache.snapshot()
+        await other.put('k', 'new')
+        await first.release()
+        await until(() => network.failures >= 12)
+        network.recover()
+        await until(async () => mirror.get('k') && (await cache.get('k')))
+        return [stale, ...(await results)]
+      },
+      expected: [true, ['new'], 'second', false],
+    },
+    [`the renewals of a held lock outlast ${name}`]: {
+      async run({ q, network }) {
+        await using lock = await q.lock('l', { ttl: TTL })
+        network.fail(page)
+        await until(() => network.failures >= 4 || lock.lost.aborted)
+        network.recover()
+        await q.put('k', '', { if: lock.guard() })
+        return lock.lost.aborted
+      },
+      expected: false,
+    },
+  }
+}
+
+export const CASES: Record<string, Case> = Object.assign(
+  { ...WATCHES, ...LOCKS },
+  ...ERROR_PAGES.map(outageCases),
+)
+
+/** Runs a case under a new prefix, and closes the clients. */
+export async function runCase(name: string, q: Client, network: Network, other: Client) {
+  const { run, folder = 'app' } = CASES[name] as Case
+  const prefix = `${folder}/${crypto.randomUUID()}/`
+  try {
+    return await run({ q: q.namespace(prefix), network, other: other.namespace(prefix), prefix })
+  } finally {
+    q.close()
+    other.close()
+  }
+}
