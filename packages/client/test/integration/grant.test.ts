@@ -199,7 +199,8 @@ describe.each(clusters)('$name', ({ name, start }) => {
     )
     const taken = { code: 'FAILED_PRECONDITION', message: 'etcdserver: lease already exists' }
     await expect(q.tryLock('ours')).rejects.toMatchObject(taken)
-    await expect(q.tryLock('theirs')).rejects.toMatchObject(taken)
+    await expect(q.lock('theirs')).rejects.toMatchObject(taken)
+    expect(await q.tryLock('theirs')).toBeNull()
     const unmet = op.compare('ours', 'version', '>', 0)
     await expect(q.put('ours', '', { ttl: 5, if: unmet })).rejects.toThrow('condition is false')
     const { keys } = await q.call(LeaseTimeToLive, { ID, keys: true })
