@@ -1,6 +1,7 @@
 /**
  * Decides which watch streams get work done in a turn. A stream has work if requests are waiting in
- * its inbox, or if its watchers are stalled. No turn visits more than a fixed number of streams.
+ * its inbox, or if its watchers are stalled or need progress after a compaction. No turn visits
+ * more than a fixed number of streams.
  */
 import { WATCH_DRAIN_MS, WATCH_REQUESTS_PER_TURN } from '../../limits.ts'
 import type { Clock } from '../../ports.ts'

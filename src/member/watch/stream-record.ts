@@ -21,9 +21,9 @@ import { fromI64, toI64, toNumber } from '../../proto/int64.ts'
 import type { Credentials } from '../access/access.ts'
 
 const wire = quorate.storage.WatchStream
-const FORMAT = 1
-/** The format, then the four StreamNumbers as doubles, which are exact below 2^53. */
-const NUMBERS_BYTES = 1 + 4 * 8
+const FORMAT = 2
+/** The format, then the five StreamNumbers as doubles, which are exact below 2^53. */
+const NUMBERS_BYTES = 1 + 5 * 8
 
 /** The numbers that change with every response. They are overwritten in place. */
 export interface StreamNumbers {
@@ -33,6 +33,8 @@ export interface StreamNumbers {
   readonly progressAt: number
   readonly sentBytes: number
   readonly acknowledgedBytes: number
+  /** The client would resume no watch with progress_notify below this revision. */
+  readonly resumeFloor: number
 }
 
 /** The properties that are fixed when a stream is opened. */
@@ -206,6 +208,7 @@ export class StreamRecord {
     view.setFloat64(9, numbers.progressAt)
     view.setFloat64(17, numbers.sentBytes)
     view.setFloat64(25, numbers.acknowledgedBytes)
+    view.setFloat64(33, numbers.resumeFloor)
     return bytes
   }
 }
@@ -246,6 +249,7 @@ function readNumbers(attachment: Uint8Array): StreamNumbers {
     progressAt: view.getFloat64(9),
     sentBytes: view.getFloat64(17),
     acknowledgedBytes: view.getFloat64(25),
+    resumeFloor: view.getFloat64(33),
   }
 }
 

@@ -35,6 +35,7 @@ import { WatchInbox } from './inbox.ts'
 import type { Charge } from './memory.ts'
 import { Outbound, type OutboundEnvironment } from './outbound.ts'
 import { GatheredResponse } from './response.ts'
+import { ResumePoints } from './resume-points.ts'
 import type { LoadedStream, StreamRecord } from './stream-record.ts'
 
 /** What a stream needs from the member's `Watches`. */
@@ -68,6 +69,7 @@ export class WatchStream implements WatchOutlet {
   readonly socket: ClientSocket
   readonly record: StreamRecord
   readonly outbound: Outbound
+  readonly resumePoints = new ResumePoints()
   readonly #owner: StreamOwner
   readonly #inbox: WatchInbox
   /** The memory of the stream, its watches and its inbox. */
@@ -120,7 +122,9 @@ export class WatchStream implements WatchOutlet {
           watcher,
           revision(next > 0 ? next : Math.max(numbers.sent + 1, spec.startRevision)),
         )
+      stream.resumePoints.set(watcher, Math.max(numbers.resumeFloor, spec.startRevision))
     }
+    stream.resumePoints.compact(numbers.resumeFloor)
     return stream
   }
 
@@ -150,22 +154,27 @@ export class WatchStream implements WatchOutlet {
   // ---- scheduling ----
 
   get hasWork(): boolean {
-    return this.holdsMessages || this.#owner.hub.waitsFor(this)
+    return this.holdsMessages || this.#owner.hub.waitsFor(this) || this.resumePoints.due.size > 0
   }
 
   /** Whether `proceed` would achieve anything now. */
   canProceed(): boolean {
-    return this.#canRead() || this.#canResume() || this.#timeout() !== null
+    return this.#canRead() || this.#canResume() || this.#canReport() || this.#timeout() !== null
   }
 
   /**
-   * Processes about `allowance` requests and resumes stalled watchers. Returns the amount of work
-   * done, in the same unit as `allowance`.
+   * Processes about `allowance` requests and notifications, and resumes stalled watchers. Returns
+   * the amount of work done, in the same unit as `allowance`.
    */
   proceed(allowance: number): number {
     this.#owner.touch(this)
     let work = 1
     if (this.#canRead()) work += this.#read(allowance)
+    for (const watcher of this.resumePoints.due) {
+      if (work >= allowance || !this.#canReport()) break
+      this.#reportProgress(watcher)
+      work++
+    }
     // Process waiting requests first, or a busy watch could keep the window full and never be
     // canceled.
     if (!this.#canRead() && this.#canResume()) work += this.#owner.hub.drained(this)
@@ -184,6 +193,10 @@ export class WatchStream implements WatchOutlet {
 
   #canResume(): boolean {
     return this.#owner.hub.waitsFor(this) && this.outbound.canResume()
+  }
+
+  #canReport(): boolean {
+    return this.resumePoints.due.size > 0 && this.outbound.canRespond()
   }
 
   #timeout(): EtcdError | null {
@@ -254,6 +267,7 @@ export class WatchStream implements WatchOutlet {
     const watcher = this.#addWatcher(spec.id === 0n ? { ...spec, id: this.#pickId() } : spec)
     this.#notify({ id: watcher.spec.id, created: true })
     this.#owner.hub.add(watcher)
+    this.resumePoints.set(watcher, watcher.next)
   }
 
   /**
@@ -313,7 +327,7 @@ export class WatchStream implements WatchOutlet {
   #cancel(id: bigint, cancelReason = ''): void {
     const watcher = this.#watches.get(id)
     if (watcher === undefined) return
-    this.#owner.hub.remove(watcher)
+    this.#remove(watcher)
     this.#watches.delete(id)
     this.#quiet.delete(id)
     this.#moved.delete(watcher)
@@ -322,6 +336,11 @@ export class WatchStream implements WatchOutlet {
     this.record.delete(id)
     if (!this.#owner.hub.waitsFor(this)) this.outbound.stopWaitingForMemory()
     this.#notify({ id, canceled: true, cancelReason })
+  }
+
+  #remove(watcher: Watcher): void {
+    this.#owner.hub.remove(watcher)
+    this.resumePoints.update(watcher)
   }
 
   /** Responds to a progress request, but only if all watches have started and are synced. */
@@ -343,10 +362,15 @@ export class WatchStream implements WatchOutlet {
   report(): void {
     for (const [id, quiet] of this.#quiet) {
       const watcher = this.#watches.get(id)
-      if (quiet && watcher !== undefined && this.#isSynced(watcher)) this.#notify({ id })
+      if (quiet && watcher !== undefined && this.#isSynced(watcher)) this.#reportProgress(watcher)
       this.#quiet.set(id, true)
     }
     this.#owner.touch(this)
+  }
+
+  #reportProgress(watcher: Watcher): void {
+    this.#notify({ id: watcher.spec.id })
+    this.resumePoints.set(watcher, this.#owner.hub.syncedRevision + 1)
   }
 
   // ---- events: the hub calls these (WatchOutlet) ----
@@ -361,11 +385,13 @@ export class WatchStream implements WatchOutlet {
     return new GatheredResponse(spec, this.record.identity.encoding, limit, this.outbound)
   }
 
-  send({ spec }: Watcher, response: WatchResponse, revision: Revision): void {
+  send(watcher: Watcher, response: WatchResponse, revision: Revision): void {
+    const { spec } = watcher
     const fragments = response.finish()
     for (const events of fragments)
       this.#queueResponse(revision, { id: spec.id, fragment: events !== fragments.at(-1) }, events)
     if (spec.progressNotify) this.#quiet.set(spec.id, false)
+    this.resumePoints.set(watcher, response.last + 1)
   }
 
   overflowed({ spec }: Watcher): void {
@@ -380,6 +406,7 @@ export class WatchStream implements WatchOutlet {
 
   moved(watcher: Watcher): void {
     this.#moved.add(watcher)
+    this.resumePoints.update(watcher)
     this.#maybeBehind.add(watcher)
     this.#owner.touch(this)
   }
@@ -413,7 +440,7 @@ export class WatchStream implements WatchOutlet {
 
   /** Removes the stream's watches from the hub and releases its memory. */
   end(): void {
-    for (const watcher of this.#watches.values()) this.#owner.hub.remove(watcher)
+    for (const watcher of this.#watches.values()) this.#remove(watcher)
     this.#watches.clear()
     this.#quiet.clear()
     this.#moved.clear()
@@ -463,7 +490,13 @@ export class WatchStream implements WatchOutlet {
   attach(): void {
     this.#sent = this.#owner.hub.syncedRevision
     const { sentBytes, acknowledgedBytes } = this.outbound
-    const numbers = { sent: this.#sent, progressAt: this.progressAt, sentBytes, acknowledgedBytes }
+    const numbers = {
+      sent: this.#sent,
+      progressAt: this.progressAt,
+      sentBytes,
+      acknowledgedBytes,
+      resumeFloor: this.resumePoints.floor,
+    }
     this.socket.attach(this.record.attachment(numbers))
   }
 }

@@ -82,7 +82,8 @@ export class Watches implements Part, StreamOwner {
   readonly #reports: ProgressReports
   /** Bytes queued for all streams in this turn. */
   #turnBytes = 0
-  #compactRevision: Revision
+  /** The latest compaction that the streams were checked against in this incarnation. */
+  #compactRevision = 0
   #ticksWithoutLeader = 0
   /**
    * The auth state when watch permissions were last checked. It starts as null so that they are
@@ -105,7 +106,6 @@ export class Watches implements Part, StreamOwner {
     this.#scheduler = new Scheduler(env.clock, turn)
     this.#scanPace = new ScanPace(this.hub, env.store, env.clock, turn)
     this.#reports = new ProgressReports(env)
-    this.#compactRevision = env.store.compactRevision
   }
 
   /** Restores the streams of an earlier incarnation, in the first turn of this one. */
@@ -226,6 +226,7 @@ export class Watches implements Part, StreamOwner {
     }
     const stream = new WatchStream(socket, new StreamRecord(sql, identity), this, this.nextReport())
     this.#streams.set(socket, stream)
+    stream.resumePoints.compact(this.#compactRevision)
     this.counts.opened++
     this.touch(stream)
     const error =
@@ -297,17 +298,12 @@ export class Watches implements Part, StreamOwner {
     // Check permissions first, so that a watcher is not sent events that were written after it lost
     // access.
     if (!store.restoring) this.#reviewAuth()
+    this.#followCompaction()
     this.#scheduler.run()
     const isScanning = this.#scanPace.run()
     // Poll after the scan. This way, the watchers are already synced when a progress request that
     // was delayed by a restart is processed.
     this.#scheduler.poll()
-    if (store.compactRevision !== this.#compactRevision) {
-      // Save every stream. Otherwise, an idle watch would resume below the compacted revision after
-      // a restart.
-      this.#compactRevision = store.compactRevision
-      for (const stream of this.#streams.values()) this.touch(stream)
-    }
     for (const stream of this.#touched) {
       stream.chargeMemory()
       if (stream.ended) this.#forget(stream)
@@ -318,6 +314,22 @@ export class Watches implements Part, StreamOwner {
       }
     }
     return isScanning || this.#scheduler.hasReady
+  }
+
+  /**
+   * After a compaction, keeps idle watches from resuming below the compacted revision. Every stream
+   * is saved in case the member restarts, and reports progress in case the client reconnects.
+   */
+  #followCompaction(): void {
+    // While the store is unreadable, its compacted revision can be ahead of the hub.
+    const compactRevision = Math.min(this.#env.store.compactRevision, this.hub.syncedRevision)
+    if (compactRevision <= this.#compactRevision) return
+    this.#compactRevision = compactRevision
+    for (const stream of this.#streams.values()) {
+      stream.resumePoints.compact(compactRevision)
+      this.#scheduler.update(stream)
+      this.touch(stream)
+    }
   }
 
   /**
