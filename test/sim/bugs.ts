@@ -405,6 +405,13 @@ export const BUGS: readonly Bug[] = [
     '',
   ),
   bug(
+    'assume after a restart that clients know the sent revision',
+    30,
+    'member/watch/stream.ts',
+    'Math.max(numbers.resumeFloor, spec.startRevision)',
+    'numbers.sent + 1',
+  ),
+  bug(
     'wake without restoring watches from the sockets',
     20,
     'member/engine/turn-order.ts',

@@ -31,7 +31,7 @@ import type { Op } from './history.ts'
 import { IdempotentCalls } from './idempotent.ts'
 import { drawLimits, type Limits } from './limits.ts'
 import { MemberChanges } from './membership.ts'
-import type { Model } from './model.ts'
+import type { Model, ModelOp } from './model.ts'
 import { loseSender } from './quorum-loss.ts'
 import { RepeatingFaults } from './repeating-faults.ts'
 import { buildSnapshotFile, RestoreScenario } from './restore.ts'
@@ -319,6 +319,7 @@ class World {
     const model = this.checkHistory()
     if (this.limits.corruptCheckMs > 0) this.checkCorruption()
     else if (this.checker.keepsStateDuringSnapshot) this.loseQuorum(model)
+    else this.checkQuietWatches()
   }
 
   private loseQuorum(model: Model): void {
@@ -574,11 +575,15 @@ class World {
    * the previous write.
    */
   private write(key: string, lease: string, value: string): number {
+    return this.commit({ kind: 'put', key, value, lease, prevKv: false }, `the write of "${value}"`)
+  }
+
+  /** Sends a request that must succeed, and returns the revision of its response. */
+  private commit(request: ModelOp, label: string): number {
     const { loop, prng, workload, healthy } = this
     const [client] = workload.clients
     if (client === undefined) return 0
     let revision = 0
-    const request = { kind: 'put', key, value, lease, prevKv: false } as const
     client.invoke(
       { request, serializable: false, minRevision: 0 },
       prng.pick(healthy),
@@ -590,9 +595,7 @@ class World {
     )
     loop.run(loop.now + WAKE_TIMEOUT_MS, () => revision > 0)
     if (revision === 0)
-      violated(
-        `the write of "${value}" did not succeed within ${WAKE_TIMEOUT_MS / 1000} s\n${this.describe()}`,
-      )
+      violated(`${label} did not succeed within ${WAKE_TIMEOUT_MS / 1000} s\n${this.describe()}`)
     return revision
   }
 
@@ -665,6 +668,19 @@ class World {
     loop.run(loop.now + CONVERGE_TIMEOUT_MS, () =>
       healthy.every((n) => this.checker.last(n).applied === this.checker.lastCommit),
     )
+  }
+
+  /** Checks that quiet watches can resume after a compaction, even if members were evicted. */
+  private checkQuietWatches(): void {
+    const { prng, watchers, healthy } = this
+    watchers.addQuiet()
+    this.write(WOKEN_KEY, '0', 'compacted')
+    const revision = this.write(WOKEN_KEY, '0', 'retained')
+    this.waitForSleep()
+    for (const node of healthy) if (prng.chance(0.5)) node.terminate('eviction')
+    this.commit({ kind: 'compact', revision, physical: false }, 'the compaction')
+    watchers.checkResumable(revision)
+    this.waitForSleep()
   }
 
   /** Corrupts a value on one disk, and checks that every member raises an alarm for that member. */

@@ -137,6 +137,29 @@ export class Watchers {
     }
   }
 
+  /** Adds a watch to every stream that receives progress notifications but no events. */
+  addQuiet(): void {
+    for (const client of this.clients)
+      client.create([{ spec: { ...NO_EVENTS.spec, progress: true }, start: 0 }])
+    this.until(
+      SETTLE_TIMEOUT_MS,
+      () => this.clients.every((client) => client.settled),
+      () => violated(`quiet watches were not created\n${this.describe()}`),
+    )
+  }
+
+  /** Checks that every watch with progress notifications can soon resume after this compaction. */
+  checkResumable(compacted: number): void {
+    const canResume = ({ watches }: WatchClient): boolean =>
+      [...watches].every(({ spec, upTo }) => !spec.progress || upTo + 1 >= compacted)
+    this.until(
+      SETTLE_TIMEOUT_MS,
+      () => this.clients.every(canResume),
+      () =>
+        violated(`watches would resume below the compaction at ${compacted}\n${this.describe()}`),
+    )
+  }
+
   /** Checks that every watch reaches `revision` within a bounded time. */
   catchUp(revision: number): void {
     const behind = (): WatchClient[] =>
