@@ -400,13 +400,13 @@ export const BUGS: readonly Bug[] = [
   bug(
     'respond to a progress request while a watch is unsynced',
     50,
-    'member/watch/stream.ts',
+    'member/watch/stream-progress.ts',
     '      if (!this.#isSynced(watcher)) return\n',
     '',
   ),
   bug(
     'assume after a restart that clients know the sent revision',
-    30,
+    100,
     'member/watch/stream.ts',
     'Math.max(numbers.resumeFloor, spec.startRevision)',
     'numbers.sent + 1',

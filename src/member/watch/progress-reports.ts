@@ -34,7 +34,7 @@ export class ProgressReports {
    * only cost is one extra check.
    */
   expect(stream: WatchStream): void {
-    if (stream.reports)
+    if (stream.progress.isRequested)
       this.#setDeadline(Math.min(this.#deadline ?? stream.progressAt, stream.progressAt))
   }
 
@@ -43,7 +43,7 @@ export class ProgressReports {
     if (this.#deadline === null || now < this.#deadline) return
     let next: number | null = null
     for (const stream of streams) {
-      if (!stream.reports) continue
+      if (!stream.progress.isRequested) continue
       if (stream.progressAt <= now) {
         stream.progressAt = this.nextDue()
         stream.report()

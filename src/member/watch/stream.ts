@@ -35,7 +35,7 @@ import { WatchInbox } from './inbox.ts'
 import type { Charge } from './memory.ts'
 import { Outbound, type OutboundEnvironment } from './outbound.ts'
 import { GatheredResponse } from './response.ts'
-import { ResumePoints } from './resume-points.ts'
+import { StreamProgress } from './stream-progress.ts'
 import type { LoadedStream, StreamRecord } from './stream-record.ts'
 
 /** What a stream needs from the member's `Watches`. */
@@ -69,7 +69,7 @@ export class WatchStream implements WatchOutlet {
   readonly socket: ClientSocket
   readonly record: StreamRecord
   readonly outbound: Outbound
-  readonly resumePoints = new ResumePoints()
+  readonly progress: StreamProgress
   readonly #owner: StreamOwner
   readonly #inbox: WatchInbox
   /** The memory of the stream, its watches and its inbox. */
@@ -79,17 +79,8 @@ export class WatchStream implements WatchOutlet {
    * client cancels it.
    */
   readonly #watches = new Map<bigint, Watcher>()
-  /**
-   * For each watch with progress_notify, whether it has had no events since the last notification.
-   */
-  readonly #quiet = new Map<bigint, boolean>()
   /** Watchers whose position has changed in this turn. */
   readonly #moved = new Set<Watcher>()
-  /**
-   * A superset of the watchers that are not synced. Synced watchers are removed when a progress
-   * request is handled.
-   */
-  readonly #maybeBehind = new Set<Watcher>()
   #nextId = 0n
   #keyBytes = 0
   /** The client has sent invalid JSON, so all its further messages are ignored. */
@@ -102,6 +93,7 @@ export class WatchStream implements WatchOutlet {
     this.socket = socket
     this.record = record
     this.outbound = new Outbound(socket, record.identity, owner)
+    this.progress = new StreamProgress(owner.hub, (id) => this.#notify({ id }))
     this.#owner = owner
     this.#inbox = new WatchInbox(record.identity.encoding)
     this.#charge = owner.memory.open(record.identity.principal, 'state')
@@ -122,9 +114,9 @@ export class WatchStream implements WatchOutlet {
           watcher,
           revision(next > 0 ? next : Math.max(numbers.sent + 1, spec.startRevision)),
         )
-      stream.resumePoints.set(watcher, Math.max(numbers.resumeFloor, spec.startRevision))
+      stream.progress.add(watcher, Math.max(numbers.resumeFloor, spec.startRevision))
     }
-    stream.resumePoints.compact(numbers.resumeFloor)
+    stream.progress.onCompaction(numbers.resumeFloor)
     return stream
   }
 
@@ -134,11 +126,6 @@ export class WatchStream implements WatchOutlet {
    */
   get ended(): boolean {
     return this.#error !== null
-  }
-
-  /** Whether any watch has requested progress notifications. */
-  get reports(): boolean {
-    return this.#quiet.size > 0
   }
 
   /** The revision in the socket's attachment. */
@@ -154,7 +141,7 @@ export class WatchStream implements WatchOutlet {
   // ---- scheduling ----
 
   get hasWork(): boolean {
-    return this.holdsMessages || this.#owner.hub.waitsFor(this) || this.resumePoints.due.size > 0
+    return this.holdsMessages || this.#owner.hub.waitsFor(this) || this.progress.isDue
   }
 
   /** Whether `proceed` would achieve anything now. */
@@ -170,11 +157,7 @@ export class WatchStream implements WatchOutlet {
     this.#owner.touch(this)
     let work = 1
     if (this.#canRead()) work += this.#read(allowance)
-    for (const watcher of this.resumePoints.due) {
-      if (work >= allowance || !this.#canReport()) break
-      this.#reportProgress(watcher)
-      work++
-    }
+    for (; work < allowance && this.#canReport(); work++) this.progress.reportStale()
     // Process waiting requests first, or a busy watch could keep the window full and never be
     // canceled.
     if (!this.#canRead() && this.#canResume()) work += this.#owner.hub.drained(this)
@@ -196,7 +179,7 @@ export class WatchStream implements WatchOutlet {
   }
 
   #canReport(): boolean {
-    return this.resumePoints.due.size > 0 && this.outbound.canRespond()
+    return this.progress.isDue && this.outbound.canRespond()
   }
 
   #timeout(): EtcdError | null {
@@ -246,7 +229,7 @@ export class WatchStream implements WatchOutlet {
     const request = decodeWatchRequest(message)
     if (request.kind === 'create') this.#create(request.spec)
     else if (request.kind === 'cancel') this.#cancel(request.id)
-    else if (request.kind === 'progress') this.#progress()
+    else if (request.kind === 'progress' && this.#watches.size > 0) this.progress.respond()
   }
 
   #create(spec: WatchSpec): void {
@@ -267,7 +250,7 @@ export class WatchStream implements WatchOutlet {
     const watcher = this.#addWatcher(spec.id === 0n ? { ...spec, id: this.#pickId() } : spec)
     this.#notify({ id: watcher.spec.id, created: true })
     this.#owner.hub.add(watcher)
-    this.resumePoints.set(watcher, watcher.next)
+    this.progress.add(watcher, watcher.next)
   }
 
   /**
@@ -310,9 +293,7 @@ export class WatchStream implements WatchOutlet {
   #addWatcher(spec: WatchSpec): Watcher {
     const watcher = new Watcher(spec, this)
     this.#watches.set(spec.id, watcher)
-    this.#maybeBehind.add(watcher)
     this.#keyBytes += spec.key.length + spec.rangeEnd.length
-    if (spec.progressNotify) this.#quiet.set(spec.id, true)
     return watcher
   }
 
@@ -328,10 +309,6 @@ export class WatchStream implements WatchOutlet {
     const watcher = this.#watches.get(id)
     if (watcher === undefined) return
     this.#remove(watcher)
-    this.#watches.delete(id)
-    this.#quiet.delete(id)
-    this.#moved.delete(watcher)
-    this.#maybeBehind.delete(watcher)
     this.#keyBytes -= watcher.spec.key.length + watcher.spec.rangeEnd.length
     this.record.delete(id)
     if (!this.#owner.hub.waitsFor(this)) this.outbound.stopWaitingForMemory()
@@ -340,37 +317,15 @@ export class WatchStream implements WatchOutlet {
 
   #remove(watcher: Watcher): void {
     this.#owner.hub.remove(watcher)
-    this.resumePoints.update(watcher)
+    this.#watches.delete(watcher.spec.id)
+    this.#moved.delete(watcher)
+    this.progress.delete(watcher)
   }
 
-  /** Responds to a progress request, but only if all watches have started and are synced. */
-  #progress(): void {
-    for (const watcher of this.#maybeBehind) {
-      if (!this.#isSynced(watcher)) return
-      this.#maybeBehind.delete(watcher)
-    }
-    if (this.#watches.size > 0) this.#notify({ id: NO_WATCH_ID })
-  }
-
-  #isSynced(watcher: Watcher): boolean {
-    return (
-      watcher.state === 'synced' && this.#owner.hub.syncedRevision >= watcher.spec.startRevision
-    )
-  }
-
-  /** Sends a progress notification to each watch that had no event since the last one. */
+  /** Sends the periodic progress notifications. */
   report(): void {
-    for (const [id, quiet] of this.#quiet) {
-      const watcher = this.#watches.get(id)
-      if (quiet && watcher !== undefined && this.#isSynced(watcher)) this.#reportProgress(watcher)
-      this.#quiet.set(id, true)
-    }
+    this.progress.reportQuiet()
     this.#owner.touch(this)
-  }
-
-  #reportProgress(watcher: Watcher): void {
-    this.#notify({ id: watcher.spec.id })
-    this.resumePoints.set(watcher, this.#owner.hub.syncedRevision + 1)
   }
 
   // ---- events: the hub calls these (WatchOutlet) ----
@@ -390,8 +345,7 @@ export class WatchStream implements WatchOutlet {
     const fragments = response.finish()
     for (const events of fragments)
       this.#queueResponse(revision, { id: spec.id, fragment: events !== fragments.at(-1) }, events)
-    if (spec.progressNotify) this.#quiet.set(spec.id, false)
-    this.resumePoints.set(watcher, response.last + 1)
+    this.progress.onEvents(watcher, response.last)
   }
 
   overflowed({ spec }: Watcher): void {
@@ -406,8 +360,7 @@ export class WatchStream implements WatchOutlet {
 
   moved(watcher: Watcher): void {
     this.#moved.add(watcher)
-    this.resumePoints.update(watcher)
-    this.#maybeBehind.add(watcher)
+    this.progress.onMoved(watcher)
     this.#owner.touch(this)
   }
 
@@ -441,9 +394,6 @@ export class WatchStream implements WatchOutlet {
   /** Removes the stream's watches from the hub and releases its memory. */
   end(): void {
     for (const watcher of this.#watches.values()) this.#remove(watcher)
-    this.#watches.clear()
-    this.#quiet.clear()
-    this.#moved.clear()
     this.#inbox.clear()
     this.releaseMemory()
   }
@@ -495,7 +445,7 @@ export class WatchStream implements WatchOutlet {
       progressAt: this.progressAt,
       sentBytes,
       acknowledgedBytes,
-      resumeFloor: this.resumePoints.floor,
+      resumeFloor: this.progress.resumeFloor,
     }
     this.socket.attach(this.record.attachment(numbers))
   }

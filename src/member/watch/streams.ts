@@ -226,7 +226,7 @@ export class Watches implements Part, StreamOwner {
     }
     const stream = new WatchStream(socket, new StreamRecord(sql, identity), this, this.nextReport())
     this.#streams.set(socket, stream)
-    stream.resumePoints.compact(this.#compactRevision)
+    stream.progress.onCompaction(this.#compactRevision)
     this.counts.opened++
     this.touch(stream)
     const error =
@@ -326,7 +326,7 @@ export class Watches implements Part, StreamOwner {
     if (compactRevision <= this.#compactRevision) return
     this.#compactRevision = compactRevision
     for (const stream of this.#streams.values()) {
-      stream.resumePoints.compact(compactRevision)
+      stream.progress.onCompaction(compactRevision)
       this.#scheduler.update(stream)
       this.touch(stream)
     }
