@@ -50,7 +50,8 @@ export interface Quorate {
 export interface EmbeddedBinding {
   call(method: number, request: Uint8Array, options?: object): Promise<unknown>
   scope(): Promise<string | null>
-  fetch(url: string, init?: object): Promise<Response>
+  /** Calls the HTTP API with the binding's user, cluster and prefix. */
+  fetch(input: string | URL | Request, init?: RequestInit): Promise<Response>
 }
 
 /**

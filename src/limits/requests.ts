@@ -40,8 +40,9 @@ export const BODY_TIMEOUT_MS = 30_000
 export const MAX_TOKEN_CHARS = 8192
 
 /**
- * The maximum size of a message on a keepalive WebSocket. If exceeded: the socket is closed with
- * `tooManyRequests`. Test: `test/worker/http/edge.test.ts`
+ * The maximum size of a message on a keepalive WebSocket, or on a watch WebSocket of a binding with
+ * a prefix. If exceeded: the socket is closed with `tooManyRequests`.
+ * Test: `test/worker/http/edge.test.ts`
  */
 export const KEEPALIVE_SOCKET_BYTES = 256 * KiB
 

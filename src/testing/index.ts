@@ -9,8 +9,8 @@ import {
   type BindingResponse,
   bindingScope,
   callViaBinding,
-  openBindingSession,
 } from '../worker/binding/binding.ts'
+import { fetchViaBinding } from '../worker/binding-http.ts'
 import { type Env, edge, ports } from '../worker/edge.ts'
 import { checkHostAccess } from '../worker/http/gate.ts'
 import { httpErrorResponse } from '../worker/http/response.ts'
@@ -40,8 +40,8 @@ export class QuorateBinding extends WorkerEntrypoint<Env, BindingProps> {
     return bindingScope(this.#binding)
   }
 
-  override fetch({ cf }: Request): Promise<Response> {
-    return openBindingSession(this.#binding, cf)
+  override fetch(request: Request): Promise<Response> {
+    return fetchViaBinding(this.#binding, request)
   }
 
   /** Runs a command on this binding's current cluster. */

@@ -5,7 +5,6 @@
 
 import { DEFAULT_CLUSTER } from '../cluster/names.ts'
 import { isolateMemory } from '../durable/memory.ts'
-import { Code, EtcdError } from '../errors.ts'
 import { invalidClusterName } from './admin/clusters.ts'
 import type { EdgePorts } from './context/context.ts'
 import { DEFAULT_OPTIONS } from './context/context.ts'
@@ -26,7 +25,7 @@ import {
   preflight,
   redirect,
 } from './http/response.ts'
-import { resolveTarget, splitURL } from './http/target.ts'
+import { decodePath, resolveTarget, splitURL } from './http/target.ts'
 import { checkRootPasswordLength, isAuthRequired } from './identity/access-mode.ts'
 import type { ClientAddress } from './identity/client-address.ts'
 import { assertedAddress, CLIENT_HEADER, clientAddress } from './identity/client-address.ts'
@@ -131,21 +130,5 @@ export class App<E extends EdgeEnv> {
       access: ctx?.access,
       path: decodePath(resolved.path),
     }
-  }
-}
-
-/**
- * Decodes a URL path. An escaped slash counts as a slash only in the gateway's `/v3/` paths. Throws
- * an EtcdError if an escape is invalid.
- */
-function decodePath(path: string): string {
-  if (!path.includes('%')) return path
-  try {
-    return decodeURIComponent(path.startsWith('/v3/') ? path : path.replace(/%2f/gi, '%252f'))
-  } catch {
-    throw new EtcdError(
-      Code.InvalidArgument,
-      'quorate: the URL path contains an invalid percent-encoding',
-    )
   }
 }

@@ -11,9 +11,9 @@ import {
   type BindingResponse,
   bindingScope,
   callViaBinding,
-  openBindingSession,
 } from './binding/binding.ts'
 import { validateProps } from './binding/props.ts'
+import { fetchViaBinding } from './binding-http.ts'
 import { createEdge, type Env, edge, ports } from './edge.ts'
 import type { Pages } from './http/pages.ts'
 
@@ -39,10 +39,7 @@ export interface Quorate {
 export interface EmbeddedBinding {
   call(method: number, request: Uint8Array, options?: BindingCallOptions): Promise<BindingResponse>
   scope(): Promise<string | null>
-  fetch(
-    url: string,
-    init?: { readonly headers?: object; readonly cf?: object | undefined },
-  ): Promise<Response>
+  fetch(input: string | URL | Request, init?: RequestInit): Promise<Response>
 }
 
 const ctx = { waitUntil }
@@ -89,7 +86,7 @@ export function createQuorate(env: Env, options: QuorateOptions = {}): Quorate {
     binding: {
       call: (method, request, options) => callViaBinding(binding, method, request, options),
       scope: () => Promise.resolve(bindingScope(binding)),
-      fetch: (_, init) => openBindingSession(binding, init?.cf),
+      fetch: async (input, init) => fetchViaBinding(binding, new Request(input, init)),
     },
     fetch: async (request, { access }: Pick<EdgeContext, 'access'> = {}) => {
       const url = new URL(request.url)

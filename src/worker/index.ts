@@ -9,8 +9,8 @@ import {
   type BindingResponse,
   bindingScope,
   callViaBinding,
-  openBindingSession,
 } from './binding/binding.ts'
+import { fetchViaBinding } from './binding-http.ts'
 import { type Env, edge, ports } from './edge.ts'
 
 export { QuorateMember } from '../durable/index.ts'
@@ -18,7 +18,7 @@ export type { Env } from './edge.ts'
 
 /**
  * The entrypoint for service bindings. Bind it as env.QUORATE and pass that to `connect` from
- * @quorate/client.
+ * @quorate/client, or call the HTTP API with its `fetch`.
  */
 export class QuorateBinding extends WorkerEntrypoint<Env, BindingProps> {
   call(
@@ -33,8 +33,8 @@ export class QuorateBinding extends WorkerEntrypoint<Env, BindingProps> {
     return bindingScope(this.#binding)
   }
 
-  override fetch({ cf }: Request): Promise<Response> {
-    return openBindingSession(this.#binding, cf)
+  override fetch(request: Request): Promise<Response> {
+    return fetchViaBinding(this.#binding, request)
   }
 
   get #binding() {

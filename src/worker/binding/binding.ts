@@ -1,7 +1,7 @@
 /**
- * The adapter for service bindings and embedded use: unary calls by RPC, and a session for streams
- * and locks. There are no tokens here. The user, cluster and key prefix come from the binding's
- * `props`, which no request can change (docs/guides/security.md).
+ * The adapter for service bindings and embedded use. It serves unary calls by RPC, and builds the
+ * scope of HTTP requests and sessions (../binding-http.ts). There are no tokens here. The user,
+ * cluster and key prefix come from the binding's `props`, which no request can change.
  */
 
 import { EMPTY } from '../../base/bytes.ts'
@@ -13,18 +13,15 @@ import { Code, EtcdError, UnknownOutcome } from '../../errors.ts'
 import { rpcById } from '../../etcd/rpcs.ts'
 import { authRevision } from '../../types.ts'
 import type { EdgePorts, RequestScope } from '../context/context.ts'
-import { DEFAULT_OPTIONS } from '../context/context.ts'
 import { memoryOwner } from '../context/memory-owner.ts'
 import { Subrequests } from '../context/subrequests.ts'
 import { Trace } from '../context/trace.ts'
-import { httpErrorResponse } from '../http/response.ts'
 import { isAuthRequired } from '../identity/access-mode.ts'
 import { toEtcdError } from '../logging/log.ts'
 import type { MembersEnv } from '../routing/caller.ts'
 import { unary } from '../service/service.ts'
 import { checkRequestMessage, PROTOBUF_ENCODING, toCallOptions } from '../session/protobuf.ts'
 import type { SessionEnv } from '../session/session.ts'
-import { openSession } from '../session/upgrade.ts'
 import { type BindingRestrictions, boundPorts } from './bound-ports.ts'
 import { type BindingProps, validateProps } from './props.ts'
 
@@ -123,23 +120,6 @@ export async function callViaBinding(
 }
 
 /**
- * Opens a session (docs/reference/session-protocol.md). Its calls run as the binding's user,
- * regardless of any login.
- */
-export async function openBindingSession(
-  binding: BindingContext<BindingEnv>,
-  near: object | undefined,
-): Promise<Response> {
-  const trace = new Trace(null)
-  try {
-    const webSocket = openSession(requestScope(binding, near, trace), DEFAULT_OPTIONS)
-    return new Response(null, { status: 101, webSocket })
-  } catch (e) {
-    return httpErrorResponse(toEtcdError(e, trace))
-  }
-}
-
-/**
  * Returns an ID for the binding's deployment and props, or null if the props are invalid. The
  * client shares cached values only between bindings with the same ID. This does not call a member.
  */
@@ -150,8 +130,11 @@ export function bindingScope({ env, props }: BindingContext<MembersEnv>): string
   return env.MEMBERS.idFromName(JSON.stringify([user, cluster, prefix])).toString()
 }
 
-/** Returns the scope of a binding's call. Throws an EtcdError if its props are invalid. */
-function requestScope<E extends BindingEnv>(
+/**
+ * Returns the scope of a binding's call. Every transport starts here, and reaches members only
+ * through the scope's restricted ports. Throws an EtcdError if the props are invalid.
+ */
+export function requestScope<E extends BindingEnv>(
   { ports, env, ctx, props }: BindingContext<E>,
   near: object | undefined,
   trace: Trace,
@@ -159,6 +142,7 @@ function requestScope<E extends BindingEnv>(
   const authRequired = isAuthRequired(env)
   const bound = parseRestrictions(props, env)
   const { target, verified } = bound
+  const owner = memoryOwner({ target, network: null, authRequired: false }, { verified })
   return {
     env,
     startedAt: Date.now(),
@@ -177,7 +161,8 @@ function requestScope<E extends BindingEnv>(
     subrequests: new Subrequests(env),
     timers: undefined,
     memory: isolateMemory(env),
-    owner: memoryOwner({ target, network: null, authRequired: false }, { token: null, verified }),
+    owner,
+    bindingOwner: owner,
   }
 }
 

@@ -5,6 +5,7 @@
  */
 
 import { compareBytes } from '../../base/bytes.ts'
+import { invariant } from '../../base/invariant.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { decode, encode } from '../../etcd/codec.ts'
 import { decodeHistory, decodeRollback } from '../../etcd/history.ts'
@@ -73,11 +74,12 @@ export function boundPorts<E>(
         },
       }
     },
-    async watch(_, context, { requireLeader, acks }) {
-      // Always use protobuf, because `boundSocket` has to decode the requests to check them.
-      const call = { requireLeader, acks, token: null, verified, authRequired }
-      const socket = await ports.watch(target, context, { ...call, encoding: 'protobuf' })
-      return checker === null ? socket : boundSocket(socket, checker)
+    checksWatches: checker !== null,
+    async watch(_, context, { requireLeader, acks, encoding }) {
+      const call = { requireLeader, acks, encoding, token: null, verified, authRequired }
+      if (checker === null) return ports.watch(target, context, call)
+      invariant(acks && encoding === 'protobuf', 'the edge must relay a watch that it checks')
+      return boundSocket(await ports.watch(target, context, call), checker)
     },
     create: () => Promise.reject(cannotCreateClusters()),
     initialMember: () => ({ call: () => Promise.reject(cannotCreateClusters()) }),

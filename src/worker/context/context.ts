@@ -100,6 +100,8 @@ export interface RequestScope<E = unknown> {
   /** The isolate's memory budget. `owner` is charged for the memory that this caller uses. */
   readonly memory: Memory
   readonly owner: Owner
+  /** Set if the caller is a binding. It has this one account, whatever credentials it sends. */
+  readonly bindingOwner?: Owner
 }
 
 export interface CallContext<E = unknown> extends RequestScope<E> {
@@ -118,6 +120,8 @@ export interface EdgePorts<E> {
    * accepts it.
    */
   watch(target: Target, scope: RequestScope<E>, call: WatchCall): Promise<MemberSocket>
+  /** Whether the sockets from `watch` check each request. A client must not get such a socket. */
+  readonly checksWatches?: boolean
   /**
    * Asks the first initial member to bootstrap a cluster, from `restored` if a snapshot was
    * uploaded to it. Existing members are left unchanged.

@@ -27,9 +27,11 @@ const users = new Map<string, { readonly owner: Owner; readonly confirmedAt: num
 
 /** Returns the account that is charged for a caller's calls. */
 export function memoryOwner(
-  { target, network, authRequired }: Pick<RequestScope, 'target' | 'network' | 'authRequired'>,
+  scope: Pick<RequestScope, 'target' | 'network' | 'authRequired' | 'bindingOwner'>,
   credentials: Credentials,
 ): Owner {
+  const { target, network, authRequired, bindingOwner } = scope
+  if (bindingOwner !== undefined) return bindingOwner
   const { verified } = credentials
   if (verified && !needsAdmission(verified))
     return userOwner(clusterOfPrefix(verified.cluster ?? target.cluster), verified.user)

@@ -15,7 +15,7 @@ const RESULT_START = new TextEncoder().encode('{"result":')
 const RESULT_END = new TextEncoder().encode('}\n')
 
 /** Encodes one response of a stream as a line: `{"result":…}`. */
-export function resultLine(rpc: Rpc, response: Uint8Array): Uint8Array {
+function resultLine(rpc: Rpc, response: Uint8Array): Uint8Array {
   return concat([RESULT_START, writeJSON(rpc.response, response), RESULT_END])
 }
 

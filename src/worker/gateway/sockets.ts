@@ -5,8 +5,11 @@ import { Code, Errors, EtcdError } from '../../errors.ts'
 import { callOwner } from '../../etcd/call-owner.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'
+import type { WatchEncoding } from '../../etcd/watch.ts'
 import { KEEPALIVE_SOCKET_BYTES, SOCKET_IDLE_BYTES, SOCKET_POLL_MS } from '../../limits.ts'
 import type { Reservation } from '../../ports.ts'
+import { frame, framedMessages } from '../../proto/frames.ts'
+import { checkEncoded } from '../../proto/json/encoded.ts'
 import { JsonRequestStream } from '../../proto/json/request-stream.ts'
 import type { CallContext } from '../context/context.ts'
 import type { MemberSocket } from '../context/contract.ts'
@@ -22,30 +25,40 @@ import type { ResponseStream } from '../service/responses.ts'
 import { openStream } from '../service/service.ts'
 import { openDirectWatch } from '../service/watch.ts'
 import { pause } from '../transport/pause.ts'
-import { resultLine } from './json.ts'
+import { convertFairly } from './fair-time.ts'
+import { resultLineInSlices } from './json.ts'
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
 
 /**
- * Returns a socket that connects the client directly to a member. The gRPC proxy sets
- * `?encoding=protobuf`, which selects gRPC's framing instead of JSON.
+ * Returns a socket that connects the client directly to a member, unless the edge has to check its
+ * requests. The gRPC proxy sets `?encoding=protobuf`, which selects gRPC's framing instead of JSON.
  */
 export async function watchSocket(http: RequestContext<GatewayEnv>): Promise<Response> {
   const encoding = parseQuery(http.request.url).get('encoding') ?? 'json'
   if (encoding !== 'json' && encoding !== 'protobuf')
     throw new EtcdError(Code.InvalidArgument, 'quorate: encoding must be "json" or "protobuf"')
+  if (http.ports.checksWatches) return relayedSocket(RPCS.Watch, http, encoding)
   const socket = await openDirectWatch(await callContext(http, true), encoding)
   return socketResponse(socket as WebSocket, http.headers)
 }
 
 /** Accepts a socket that carries one keepalive stream. Each response is a text message. */
-export async function keepAliveSocket(http: RequestContext<GatewayEnv>): Promise<Response> {
+export function keepAliveSocket(http: RequestContext<GatewayEnv>): Promise<Response> {
+  return relayedSocket(RPCS.LeaseKeepAlive, http, 'json')
+}
+
+/** Accepts a socket that ends at the edge, and passes its messages to the service layer. */
+async function relayedSocket(
+  rpc: Rpc,
+  http: RequestContext<GatewayEnv>,
+  encoding: WatchEncoding,
+): Promise<Response> {
   const context = await callContext(http, true)
   await checkCredentials(context)
-  const rpc = RPCS.LeaseKeepAlive
   const owner = callOwner(memoryOwner(context, context.options), rpc.member)
-  const stream = new SocketStream(rpc, { ...context, owner })
+  const stream = new SocketStream(rpc, { ...context, owner }, encoding)
   const { 0: client, 1: server } = new WebSocketPair()
   server.binaryType = 'arraybuffer'
   server.accept()
@@ -56,9 +69,10 @@ export async function keepAliveSocket(http: RequestContext<GatewayEnv>): Promise
   return socketResponse(client, http.headers)
 }
 
-/** A stream whose requests and responses are JSON messages on a WebSocket. */
+/** A stream whose requests and responses are messages on a WebSocket. */
 export class SocketStream {
   readonly #rpc: Rpc
+  readonly #encoding: WatchEncoding
   /** As in etcd's gateway, a request may span several messages. */
   readonly #parser: JsonRequestStream
   readonly #incomplete: Reservation
@@ -66,7 +80,8 @@ export class SocketStream {
   readonly #responses: ResponseStream
 
   /** Throws an EtcdError if the caller is over its memory budget. */
-  constructor(rpc: Rpc, context: CallContext<GatewayEnv>) {
+  constructor(rpc: Rpc, context: CallContext<GatewayEnv>, encoding: WatchEncoding = 'json') {
+    this.#encoding = encoding
     this.#rpc = rpc
     this.#parser = new JsonRequestStream(
       rpc.request,
@@ -85,14 +100,21 @@ export class SocketStream {
 
   onMessage(data: string | ArrayBuffer): void {
     try {
-      const json = typeof data === 'string' ? encoder.encode(data) : new Uint8Array(data)
-      if (json.length > KEEPALIVE_SOCKET_BYTES) throw Errors.tooManyRequests()
-      for (const request of this.#parser.take(json))
-        if (!this.#requests.push(request.slice())) return
+      const bytes = typeof data === 'string' ? encoder.encode(data) : new Uint8Array(data)
+      if (bytes.length > KEEPALIVE_SOCKET_BYTES) throw Errors.tooManyRequests()
+      const requests = this.#encoding === 'json' ? this.#parser.take(bytes) : this.#unframe(bytes)
+      for (const request of requests) if (!this.#requests.push(request.slice())) return
       if (!this.#incomplete.tryResize(this.#parser.waiting)) throw Errors.tooManyRequests()
     } catch (e) {
       this.#parser.clear()
       this.#requests.end(e)
+    }
+  }
+
+  *#unframe(bytes: Uint8Array): Generator<Uint8Array> {
+    for (const request of framedMessages(bytes)) {
+      checkEncoded(this.#rpc.request, request)
+      yield request
     }
   }
 
@@ -104,15 +126,28 @@ export class SocketStream {
   /** Sends responses until the stream ends. An error is the last message. Never rejects. */
   async sendResponses(socket: Pick<MemberSocket, 'send' | 'close' | 'bufferedAmount'>) {
     const { signal, context } = this.#responses.call
+    const inFlight = context.memory.open(context.owner)
     try {
-      for await (const batch of this.#responses) {
-        for (const response of batch)
-          socket.send(decoder.decode(resultLine(this.#rpc, response)).trimEnd())
-        while ((socket.bufferedAmount ?? 0) > SOCKET_IDLE_BYTES) await pause(SOCKET_POLL_MS, signal)
-      }
+      for await (const batch of this.#responses)
+        for (const response of batch) {
+          socket.send(await this.#encode(response, inFlight))
+          while ((socket.bufferedAmount ?? 0) > SOCKET_IDLE_BYTES) {
+            inFlight.resize(socket.bufferedAmount ?? 0)
+            await pause(SOCKET_POLL_MS, signal)
+          }
+          inFlight.release()
+        }
     } catch (e) {
+      inFlight.release()
       this.#close(socket, toEtcdError(e, context.trace))
     }
+  }
+
+  async #encode(response: Uint8Array, memory: Reservation): Promise<string | Uint8Array> {
+    if (this.#encoding === 'protobuf') return frame(response)
+    const { signal, context } = this.#responses.call
+    const conversion = resultLineInSlices(this.#rpc, response, memory)
+    return decoder.decode(await convertFairly(conversion, context.owner, signal)).trimEnd()
   }
 
   #close(socket: Pick<MemberSocket, 'send' | 'close'>, error: EtcdError): void {

@@ -15,7 +15,7 @@ import { callOptions, socketToken } from './headers.ts'
 import { checkBinary } from './metadata.ts'
 import type { RequestHeaders } from './request-headers.ts'
 
-/** An HTTP request that has passed the gate (gate.ts). */
+/** An HTTP request that has passed the gate (gate.ts), or has arrived over a binding. */
 export interface RequestContext<E = unknown> extends RequestScope<E> {
   readonly request: Request
   readonly headers: RequestHeaders
@@ -83,6 +83,8 @@ export async function identifyCaller(
   const { authRequired, headers, trace } = http
   if (authRequired) trace.redactErrors()
   let options = callOptions(headers)
+  // A binding's ports add its user to every call.
+  if (http.bindingOwner !== undefined) return options
   checkBinary(headers)
   if (authRequired) options = { ...options, authRequired: true }
   // A sibling subdomain can set the `token` cookie, so it must not replace an Access identity.

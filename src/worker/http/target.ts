@@ -67,3 +67,19 @@ export function cleanPath(path: string): string {
   const joined = `/${clean.join('/')}`
   return path.endsWith('/') && joined !== '/' ? `${joined}/` : joined
 }
+
+/**
+ * Decodes a URL path. An escaped slash counts as a slash only in the gateway's `/v3/` paths. Throws
+ * an EtcdError if an escape is invalid.
+ */
+export function decodePath(path: string): string {
+  if (!path.includes('%')) return path
+  try {
+    return decodeURIComponent(path.startsWith('/v3/') ? path : path.replace(/%2f/gi, '%252f'))
+  } catch {
+    throw new EtcdError(
+      Code.InvalidArgument,
+      'quorate: the URL path contains an invalid percent-encoding',
+    )
+  }
+}

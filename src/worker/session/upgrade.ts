@@ -24,10 +24,7 @@ export async function sessionSocket(http: RequestContext<SessionEnv>): Promise<R
 }
 
 /** Starts a session and returns the client's end of its socket. Throws an EtcdError. */
-export function openSession(
-  scope: RequestScope<SessionEnv>,
-  opener: CallerIdentity | 'proxy',
-): WebSocket {
+function openSession(scope: RequestScope<SessionEnv>, opener: CallerIdentity | 'proxy'): WebSocket {
   const { 0: client, 1: server } = new WebSocketPair()
   const session = new Session(server, scope, opener)
   server.binaryType = 'arraybuffer'

@@ -27,9 +27,14 @@ interface Outcome {
 async function attack(vars: Record<string, string>, query: string): Promise<Outcome> {
   const all = { ...vars, QUORATE_MEMORY_BUDGET_BYTES: String(MIN_MEMORY_BUDGET_BYTES) }
   const EDGE = { type: 'worker', worker: 'quorate', exportName: 'Edge' }
+  const BINDING = {
+    ...EDGE,
+    exportName: 'QuorateBinding',
+    props: { user: 'evil', prefix: 'evil/' },
+  }
   const miniflare = new Miniflare({
     handleStructuredLogs: () => {},
-    workers: [workerWithMembers('quorate', ENTRY, all, { EDGE })],
+    workers: [workerWithMembers('quorate', ENTRY, all, { EDGE, BINDING })],
   } as ConstructorParameters<typeof Miniflare>[0])
   onTestFinished(() => miniflare.dispose())
   const response = await miniflare.dispatchFetch(`http://localhost/?${query}`)
@@ -43,6 +48,7 @@ const each = test.each(seeds(1, 10))
 for (const [tokens, vars, query] of [
   ['simple tokens', PASSWORD, 'user'],
   ['an API key', PASSWORD, 'user&keys'],
+  ['a binding', PASSWORD, 'user&binding'],
   ['JWTs', { ...PASSWORD, ...JWT }, 'user'],
   ['an Access identity', ACCESS, 'user'],
 ] as const)

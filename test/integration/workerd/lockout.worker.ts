@@ -12,9 +12,12 @@ import worker from '../../../src/worker/index.ts'
 import { PATHS } from '../../../src/worker/routes.ts'
 import { Prng } from '../../harness/prng.ts'
 
-export { QuorateMember } from '../../../src/worker/index.ts'
+export { QuorateBinding, QuorateMember } from '../../../src/worker/index.ts'
 
-type Env = Parameters<typeof worker.fetch>[1] & { readonly EDGE: Fetcher }
+type Env = Parameters<typeof worker.fetch>[1] & {
+  readonly EDGE: Fetcher
+  readonly BINDING: Fetcher
+}
 type HeaderValues = Record<string, string>
 
 export class Edge extends WorkerEntrypoint<Env> {
@@ -148,12 +151,13 @@ class Client {
 
 /**
  * Attacks with `?seed=`, as a user if `?user` is set, and through Access if that is configured.
- * With `?keys`, the attacker and its victim use API keys. Throws if another caller's call fails.
+ * With `?keys`, the attacker and its victim use API keys. With `?binding`, the attacker uses a
+ * binding with a prefix. Throws if another caller's call fails.
  */
 async function attack(query: URLSearchParams, env: Env) {
   const { QUORATE_ROOT_PASSWORD: password = '' } = env
   const client = new Client(env.EDGE)
-  const attacker = new Attacker(env.EDGE)
+  const attacker = new Attacker(query.has('binding') ? env.BINDING : env.EDGE)
   const memory = isolateMemory(env)
   await client.post('/clusters/default', {}, `Basic ${btoa(`root:${password}`)}`)
   const hasAccess = env.QUORATE_ACCESS_AUD !== undefined

@@ -14,6 +14,7 @@ const CLI = join(root, 'packages/cli/bin/quorate.js')
 const APP = `import { connect } from '@quorate/client'
 export default {
   async fetch(request, env) {
+    if (request.url.includes('/v3/')) return env.QUORATE.fetch(request)
     const q = connect(env.QUORATE)
     await using lock = await q.lock('app/lock')
     const outside = await q.get('secret').text().catch(() => 'denied')
@@ -65,6 +66,25 @@ function createProject() {
 const node = (args: readonly string[], project: object) =>
   promisify(execFile)('node', args, { ...project, encoding: 'utf8', timeout: 240_000 })
 
+/** Calls the HTTP API through an app that forwards requests to its binding. */
+async function expectHttpApi(app: string): Promise<void> {
+  const post = (path: string, body: object, headers = {}) =>
+    fetch(`${app}/v3/${path}`, { method: 'POST', body: JSON.stringify(body), headers })
+  const key = btoa('app/greeting')
+  expect((await post('kv/range', { key: btoa('secret') })).status).toBe(403)
+  expect((await post('kv/range', { key }, { 'grpc-timeout': 'soon' })).status).toBe(400)
+  const range = await post('kv/range', { key }, { authorization: 'x', 'quorate-cluster': 'other' })
+  expect(await range.json()).toMatchObject({ kvs: [{ value: btoa('"hello"') }] })
+  const lines = (await post('watch', { create_request: { key } })).body?.getReader()
+  expect(new TextDecoder().decode((await lines?.read())?.value)).toContain('"created":true')
+  await lines?.cancel()
+  const socket = new WebSocket(`${app.replace('http', 'ws')}/v3/watch`)
+  await once(socket, 'open')
+  socket.send(JSON.stringify({ create_request: { key } }))
+  expect((await once(socket, 'message'))[0].data).toContain('"created":true')
+  socket.close()
+}
+
 test("an app reads seeded data through its environment's binding, also after losing a region", async () => {
   const project = createProject()
   const wrangler = join(root, 'node_modules/wrangler/bin/wrangler.js')
@@ -78,6 +98,7 @@ test("an app reads seeded data through its environment's binding, also after los
   await expect.poll(() => output, { timeout: 240_000 }).toMatch(READY)
   const read = async () => (await fetch(READY.exec(output)?.[1] ?? '')).text()
   await expect.poll(read, { timeout: 120_000 }).toBe('hello denied')
+  await expectHttpApi(READY.exec(output)?.[1] ?? '')
   const q = connect({ url: /The app's cluster: (\S+)\/ui/.exec(output)?.[1] ?? '', session: false })
   const schema = () => q.get('_quorate/schemas/app/').text()
   // Many editors save a file by replacing it.

@@ -144,8 +144,8 @@ export class BindingTransport implements Transport {
   close(): void {}
 
   async #openSession(): Promise<Session> {
-    const init = { headers: { upgrade: 'websocket' }, cf: this.#near }
-    const response = await this.#binding().fetch('http://quorate/session', init)
+    const init: object = { headers: { upgrade: 'websocket' }, cf: this.#near }
+    const response = await this.#binding().fetch('http://quorate/v3/session', init)
     const { webSocket } = response as { readonly webSocket?: WebSocket & { accept(): void } }
     if (!webSocket) throw errorFromBody(await response.text(), response)
     webSocket.accept()

@@ -71,7 +71,8 @@ export interface Transport {
  * Worker with `createQuorate`.
  */
 export interface Binding {
-  fetch(url: string, init?: { readonly headers: Record<string, string> }): Promise<Response>
+  /** Calls the HTTP API with the binding's user, cluster and prefix. */
+  fetch(input: string | URL | Request, init?: RequestInit): Promise<Response>
 }
 
 /** The location fields of `request.cf`. */

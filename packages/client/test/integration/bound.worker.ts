@@ -21,6 +21,7 @@ type Route = (q: Client, key: string, binding: Binding) => Promise<unknown>
 /** Sends several keepalives on one stream, which the edge forwards as a batch. */
 async function renewTogether(binding: Binding, ID: bigint): Promise<void> {
   const headers = { upgrade: 'websocket' }
+  // Clients up to 0.3.0 use this URL.
   const { webSocket } = await binding.fetch('http://quorate/session', { headers })
   if (!webSocket) throw new Error('the binding did not open a session')
   webSocket.accept()
@@ -200,7 +201,7 @@ const routes: Readonly<Record<string, Route>> = {
   },
   /** Reads `b` in a session whose URL, headers and token all claim a different identity. */
   async login(_, token, binding) {
-    const url = 'http://localhost/clusters/other/v3/session?user=root'
+    const url = 'http://localhost/v3/session?user=root'
     const headers = { upgrade: 'websocket', authorization: token, 'quorate-cluster': 'other' }
     const response = await binding.fetch(url, { headers })
     const { webSocket } = response as unknown as { webSocket: WebSocket & { accept(): void } }

@@ -1,9 +1,6 @@
 /** Serves the calls that the bridge Worker forwards from an app's service binding (bridge.ts). */
-import {
-  bindingScope,
-  callViaBinding,
-  openBindingSession,
-} from '../../../../src/worker/binding/binding.ts'
+import { bindingScope, callViaBinding } from '../../../../src/worker/binding/binding.ts'
+import { fetchViaBinding } from '../../../../src/worker/binding-http.ts'
 import { ports, type Env as WorkerEnv } from '../../../../src/worker/edge.ts'
 import { regionPoint } from '../../../../src/worker/routing/proximity.ts'
 import { BINDING_KEY } from '../runtime/config.ts'
@@ -17,13 +14,13 @@ export const bindingPort: ExportedHandler<Env> = {
   async fetch(request, env, ctx) {
     if (!hasKey(request, env[BINDING_KEY])) return new Response(null, { status: 403 })
     const { pathname, searchParams } = new URL(request.url)
-    const { props, method, requestId, ageMs, minRevision } = JSON.parse(
+    const { props, url, method, requestId, ageMs, minRevision } = JSON.parse(
       searchParams.get('call') ?? '',
     )
     const { near, located } = locate(edgeEnv(env))
     const binding = { ports, env: located, ctx, props }
     if (pathname === '/scope') return Response.json(bindingScope(binding))
-    if (pathname === '/session') return openBindingSession(binding, near)
+    if (pathname === '/fetch') return fetchViaBinding(binding, new Request(url, request), near)
     const response = await callViaBinding(binding, method, await request.bytes(), {
       requestId: Uint8Array.from(requestId),
       ageMs,

@@ -38,12 +38,16 @@ export class QuorateBinding extends WorkerEntrypoint {
   async scope() {
     return (await forward(this, '/scope')).json()
   }
-  fetch({ headers }) {
+  fetch({ url, method, headers, body }) {
     // Older versions of Wrangler serve each entrypoint on a port, which a web page can call.
     const origin = headers.get('origin') ?? 'http://localhost'
     const isLocal = /^https?:..(localhost|127[.]0[.]0[.]1|.::1.)(:[0-9]+)?$/.test(origin)
-    if (!isLocal || !headers.has('upgrade')) return new Response(null, { status: 403 })
-    return forward(this, '/session', {}, { headers: { upgrade: 'websocket' } })
+    const message = 'quorate: a remote web page cannot access a local cluster. Remove the Origin header'
+    if (!isLocal) return Response.json({ error: message, code: 7, message }, { status: 403 })
+    // Other headers could affect this hop, which carries the key.
+    const isForwarded = ([name]) => /^(upgrade$|sec-websocket-protocol$|traceparent$|grpc-|quorate-)/.test(name)
+    const forwarded = Object.fromEntries([...headers].filter(isForwarded))
+    return forward(this, '/fetch', { url }, { method, headers: forwarded, body, redirect: 'manual' })
   }
 }
 

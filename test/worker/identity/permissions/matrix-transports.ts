@@ -3,7 +3,8 @@ import { vi } from 'vitest'
 import { quorate } from '../../../../packages/grpc/src/generated/session.js'
 import type { Rpc } from '../../../../src/etcd/generated/rpcs.ts'
 import { requestFromJSON, writeJSON } from '../../../../src/proto/json/protojson.ts'
-import { callViaBinding, openBindingSession } from '../../../../src/worker/binding/binding.ts'
+import { callViaBinding } from '../../../../src/worker/binding/binding.ts'
+import { fetchViaBinding } from '../../../../src/worker/binding-http.ts'
 import { bytes, text } from '../../../harness/encoding.ts'
 import { WatchSocket } from '../../watch-socket.ts'
 import { BINDINGS, type Caller, PEOPLE, type Person, type World } from './matrix-world.ts'
@@ -78,11 +79,19 @@ function messageOutcome(line: string): Outcome {
     : cancel_reason
 }
 
+function bind({ deployment: { ports, env } }: World, caller: Caller) {
+  const props = BINDINGS[caller as keyof typeof BINDINGS]
+  return { ports, env, props, ctx: { waitUntil: () => {} } }
+}
+
 let requests = 0
 
 /** Sends a request from a new network, so that the limit on invalid tokens never applies. */
 export function send(world: World, caller: Caller, method: string, url: string, body?: object) {
-  const authorization = world.credentials[caller]
+  // A binding must ignore credentials, so it sends the most powerful ones.
+  const isBinding = caller in BINDINGS
+  const strongest = url.includes('/v3/') ? 'root' : 'owner'
+  const authorization = world.credentials[isBinding ? strongest : caller]
   const n = requests++
   const person = caller in PEOPLE ? PEOPLE[caller as Person] : undefined
   const headers = {
@@ -91,16 +100,22 @@ export function send(world: World, caller: Caller, method: string, url: string, 
     ...(person && { origin: 'origin' in person ? String(person.origin) : world.deployment.host }),
     ...(method === 'POST' && body && { 'content-length': String(JSON.stringify(body).length) }),
     ...(method === 'UPGRADE' && { upgrade: 'websocket' }),
+    ...(isBinding && {
+      'quorate-cluster': world.tenant,
+      'grpc-metadata-token': `${authorization}`,
+      'sec-websocket-protocol': `Bearer, ${authorization}`,
+      cookie: `token=${authorization}`,
+    }),
   }
-  return world.deployment.fetch(
-    url.replace('<name>', world.tenant).replace('<backup>', world.backup),
-    {
-      method: method === 'UPGRADE' ? 'GET' : method,
-      headers,
-      ...(method === 'POST' && body && { body: JSON.stringify(body) }),
-    },
-    person?.access,
-  )
+  const path = url.replace('<name>', world.tenant).replace('<backup>', world.backup)
+  const init = {
+    method: method === 'UPGRADE' ? 'GET' : method,
+    headers,
+    ...(method === 'POST' && body && { body: JSON.stringify(body) }),
+  }
+  return isBinding
+    ? fetchViaBinding(bind(world, caller), new Request(`http://localhost${path}`, init))
+    : world.deployment.fetch(path, init, person?.access)
 }
 
 export async function overHttp(
@@ -163,11 +178,11 @@ export async function inSession(
 export function rpcCells(rpc: Rpc, body: object | undefined, caller: Caller): Cell[] {
   const request = requestFromJSON(rpc.request, bytes(JSON.stringify(body)))
   const cell = (transport: string, run: Cell['run']): Cell => ({ caller, transport, run })
+  const open = (world: World, opener: Caller) => send(world, opener, 'UPGRADE', '/v3/session')
+  const overPaths = rpc.paths.map((path) =>
+    cell(path, (world) => overHttp(world, caller, 'POST', path, body)),
+  )
   if (!(caller in BINDINGS)) {
-    const open = (world: World, opener: Caller) => send(world, opener, 'UPGRADE', '/v3/session')
-    const overPaths = rpc.paths.map((path) =>
-      cell(path, (world) => overHttp(world, caller, 'POST', path, body)),
-    )
     // A session needs valid credentials, even for a login.
     if (rpc.name === 'Authenticate') return overPaths
     const own = cell('a session', (world) => inSession(open(world, caller), rpc, request))
@@ -184,22 +199,18 @@ export function rpcCells(rpc: Rpc, body: object | undefined, caller: Caller): Ce
       ),
     ]
   }
-  const bind = ({ deployment: { ports, env } }: World) => {
-    const props = BINDINGS[caller as keyof typeof BINDINGS]
-    return { ports, env, props, ctx: { waitUntil: () => {} } }
-  }
-  const open = (world: World) => openBindingSession(bind(world), undefined)
-  const inSessions = [
-    cell('a session', (world) => inSession(open(world), rpc, request)),
+  const overFetch = [
+    ...overPaths,
+    cell('a session', (world) => inSession(open(world, caller), rpc, request)),
     // A binding cannot change its user.
     cell("a session with root's token", (world) =>
-      inSession(open(world), rpc, request, world.credentials.root),
+      inSession(open(world, caller), rpc, request, world.credentials.root),
     ),
   ]
-  if (rpc.member === null && rpc.name !== 'Settle') return inSessions
+  if (rpc.member === null && rpc.name !== 'Settle') return overFetch
   const direct = cell('a direct call', async (world) => {
-    const response = await callViaBinding(bind(world), rpc.id, request)
+    const response = await callViaBinding(bind(world, caller), rpc.id, request)
     return 'reason' in response ? errorOutcome(response.reason) : 'ok'
   })
-  return [direct, ...inSessions]
+  return [direct, ...overFetch]
 }

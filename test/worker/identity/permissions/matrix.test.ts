@@ -77,6 +77,29 @@ describe.each([
   })
 })
 
+const BINDING_CALLERS = Object.keys(BINDINGS) as Caller[]
+const WITH_USER = BINDING_CALLERS.filter((caller) => caller !== 'anonymousBinding')
+const WITH_FOLDER = WITH_USER.filter((caller) => caller !== 'neighborBinding')
+/** No binding may use any other route. */
+const BINDING_ROUTES: Readonly<Record<string, readonly Caller[]>> = {
+  'GET /version': WITH_USER,
+  'UPGRADE /v3/session': WITH_USER,
+  'UPGRADE /v3/watch': WITH_FOLDER,
+  'UPGRADE /v3/lease/keepalive': WITH_FOLDER,
+}
+
+test.each(Object.entries(ROUTE_ROWS))('%s over a binding', (route, row) => {
+  const [method = '', url = ''] = route.split(' ')
+  const cells = BINDING_CALLERS.map(
+    (caller): Cell => ({
+      caller,
+      transport: 'HTTP',
+      run: (world) => overHttp(world, caller, method, url, row.body),
+    }),
+  )
+  return check({ ...row, allowed: BINDING_ROUTES[route] ?? [] }, cells)
+})
+
 test('the router serves no method and path without a row', async () => {
   const covered = new Set([
     ...Object.values(RPCS).flatMap(({ paths }) => paths.map((path) => `POST ${path}`)),

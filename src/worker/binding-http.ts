@@ -1,0 +1,71 @@
+/**
+ * The entry point of HTTP requests over a binding. It takes the place of app.ts: the router is the
+ * same, but the caller and the cluster come from the binding's props.
+ */
+
+import { Code, EtcdError } from '../errors.ts'
+import { type BindingContext, requestScope } from './binding/binding.ts'
+import { Trace } from './context/trace.ts'
+import { RequestHeaders } from './http/request-headers.ts'
+import { httpErrorResponse } from './http/response.ts'
+import { decodePath, splitURL } from './http/target.ts'
+import { toEtcdError } from './logging/log.ts'
+import { type EdgeEnv, Router } from './routes.ts'
+
+/**
+ * The headers that the gateway sees. An app may forward a visitor's request, so none of them names
+ * a caller or a cluster. `Content-Length` is left out because a Worker can send a longer body.
+ */
+const CALL_HEADERS = [
+  'upgrade',
+  'grpc-timeout',
+  'grpc-metadata-hasleader',
+  'quorate-min-revision',
+  'quorate-request-id',
+  'quorate-request-age',
+]
+
+let router: Router | undefined
+
+/** Serves a request. `near` is the caller's location, like `request.cf`. Never rejects. */
+export async function fetchViaBinding(
+  binding: BindingContext<EdgeEnv>,
+  request: Request,
+  near: object | undefined = request.cf,
+): Promise<Response> {
+  const trace = new Trace(request.headers.get('traceparent'))
+  try {
+    router ??= new Router({})
+    const response = await router.route({
+      ...requestScope(binding, near, trace),
+      signal: request.signal,
+      request,
+      headers: callHeaders(request.headers),
+      access: undefined,
+      path: apiPath(request),
+    })
+    return trace.stamp(response)
+  } catch (e) {
+    return trace.stamp(httpErrorResponse(toEtcdError(e, trace)))
+  }
+}
+
+function callHeaders(all: Headers): RequestHeaders {
+  const kept = new Headers([...all].filter(([name]) => CALL_HEADERS.includes(name)))
+  // The response must echo a browser's first subprotocol. The second is a token.
+  const protocol = all.get('sec-websocket-protocol')?.split(',', 1)[0]
+  if (protocol) kept.set('sec-websocket-protocol', protocol)
+  return new RequestHeaders(kept)
+}
+
+/** Returns the path to route. Throws an EtcdError if a binding may not use it. */
+function apiPath({ url, headers }: Request): string {
+  const path = decodePath(splitURL(url).path)
+  if (path.startsWith('/v3/') || path === '/version') return path
+  // Clients up to 0.3.0 open their session at this URL.
+  if (url === 'http://quorate/session' && headers.has('upgrade')) return '/v3/session'
+  throw new EtcdError(
+    Code.PermissionDenied,
+    'quorate: a binding serves only /v3/ and /version. Its props select the cluster',
+  )
+}
