@@ -183,6 +183,7 @@ export interface SessionResponse {
   readonly reason?: string
   readonly unknown?: boolean
   readonly timing?: string
+  readonly hint?: string | null
   readonly retryAfterMs?: number
 }
 
@@ -195,6 +196,7 @@ export function encodeResponses(responses: readonly SessionResponse[], bytes: nu
   for (let i = responses.length - 1; i >= 0; i--) {
     const response = responses[i] as SessionResponse
     const { mark } = w
+    if (response.hint) w.string(11, response.hint)
     if (response.retryAfterMs !== undefined) w.number(10, response.retryAfterMs)
     if (response.reason !== undefined) w.string(9, response.reason)
     if (response.timing !== undefined) w.string(8, response.timing)

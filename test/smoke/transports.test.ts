@@ -32,6 +32,16 @@ test('HTTP: a put is read back, and a compare-and-swap succeeds only once', asyn
   expect(await post(`${url}/v3/kv/txn`, swap)).not.toHaveProperty('succeeded')
 })
 
+test('HTTP: the hint for a mistake passes through the gRPC proxy', async () => {
+  const hintFor = async (body: string) => {
+    const response = await fetch(`${inject('deployment')}/v3/kv/range`, { method: 'POST', body })
+    return [response.status, response.headers.get('quorate-hint')?.split('.')[0]]
+  }
+  expect(await hintFor('{"key":"Zm9v"}')).toEqual([200, undefined])
+  expect(await hintFor('{"key":"Zm9v","x":1}')).toEqual([200, 'ignored the unknown field "x"'])
+  expect(await hintFor('{"key":"hello"}')).toEqual([400, '"key" must be base64-encoded'])
+})
+
 test('WebSocket: a watch receives a put', async () => {
   const { url } = await sharedCluster()
   const key = b64('flag')

@@ -42,13 +42,20 @@ export class Fault {
   }
 }
 
+/** Receives one line of ASCII about a likely mistake in a request (hints.ts). */
+export interface HintSink {
+  hint: string | null
+}
+
 /** Tracks the position and nesting depth in a JSON text. `pos` is the offset of the next byte. */
 export class Cursor {
   readonly json: Uint8Array
   pos: number
+  readonly hints: HintSink | undefined
   #depth = 0
 
-  constructor(json: Uint8Array, from: number) {
+  constructor(json: Uint8Array, from: number, hints?: HintSink) {
+    this.hints = hints
     this.json = json
     this.pos = from
   }

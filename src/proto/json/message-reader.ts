@@ -16,6 +16,14 @@ import {
   OPEN_BRACKET,
   QUOTE,
 } from './cursor.ts'
+import {
+  base64Hint,
+  isBinary,
+  looksLikePlainText,
+  plainTextHint,
+  unknownEnumHint,
+  unknownFieldHint,
+} from './hints.ts'
 import { INT_RANGE, parseInteger } from './number.ts'
 import {
   type Field,
@@ -34,6 +42,7 @@ const encoder = new TextEncoder()
 export const out = new Scratch()
 
 function invalid(cursor: Cursor, field: Field, pos: number): Fault {
+  if (cursor.hints && field.kind === Kind.bytes) cursor.hints.hint = base64Hint(field)
   return new Fault(
     pos,
     `invalid value for ${field.kindName} field ${field.jsonName}: ${cursor.token(pos)}`,
@@ -56,6 +65,8 @@ export function readMessage(cursor: Cursor, type: MessageSchema): void {
     if (c !== QUOTE) throw cursor.malformed()
     const at = cursor.pos
     const field = readName(cursor, type)
+    if (field === undefined && cursor.hints)
+      cursor.hints.hint ??= unknownFieldHint(cursor.json.subarray(at + 1, cursor.pos - 1), type)
     if (cursor.skipSpace() !== COLON) throw cursor.malformed()
     cursor.pos++
     c = cursor.skipSpace()
@@ -147,6 +158,7 @@ function readValue(cursor: Cursor, field: Field, c: number, keepZero: boolean): 
   else if (field.kind === Kind.enum && c === QUOTE) {
     const number = field.enumNames.indexOf(cursor.string())
     // An unknown enum name is treated as an absent field.
+    if (number < 0 && cursor.hints) cursor.hints.hint ??= unknownEnumHint(field)
     if (number > 0 || (number === 0 && keepZero)) writeInteger(field, number)
   } else readInteger(cursor, field, c, keepZero)
 }
@@ -242,6 +254,12 @@ function readBytes(cursor: Cursor, field: Field, c: number, keepZero: boolean): 
     if ((padded ? text.length % 4 !== 0 : !unpadded) || !decodeBase64(inner, out, 0, table, opened))
       throw invalid(cursor, field, from)
   }
+  if (
+    cursor.hints?.hint === null &&
+    looksLikePlainText(cursor.json, from + 1) &&
+    isBinary(out.buf, opened + 1, out.pos)
+  )
+    cursor.hints.hint = plainTextHint(field)
   if (out.pos === opened + 1 && !keepZero) out.pos = before
   else out.close(opened)
 }

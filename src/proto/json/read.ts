@@ -7,7 +7,7 @@
  * oneof, and invalid UTF-8.
  */
 import { Code, Errors, EtcdError } from '../../errors.ts'
-import { Cursor, END, Fault, ILL_FORMED, lossy } from './cursor.ts'
+import { Cursor, END, Fault, type HintSink, ILL_FORMED, lossy } from './cursor.ts'
 import { out, readMessage } from './message-reader.ts'
 import { type MessageName, message } from './schema.ts'
 import { stringFault } from './string.ts'
@@ -46,8 +46,13 @@ export interface ReadResult {
  * Converts the first JSON value at or after `from` to a message. Returns null if only whitespace
  * remains. Throws an EtcdError (code 3) for invalid input.
  */
-export function readJSON(name: MessageName, json: Uint8Array, from = 0): ReadResult | null {
-  const cursor = new Cursor(json, from)
+export function readJSON(
+  name: MessageName,
+  json: Uint8Array,
+  from = 0,
+  hints?: HintSink,
+): ReadResult | null {
+  const cursor = new Cursor(json, from, hints)
   if (cursor.skipSpace() === END) return null
   const start = cursor.pos
   try {

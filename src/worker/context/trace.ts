@@ -36,6 +36,8 @@ function formatTimings({ commitMs, readIndexMs, applyMs, minRevisionMs }: CallRe
 
 /** The trace ID and timings of one request. */
 export class Trace {
+  /** The value of the `Quorate-Hint` header, if the request's JSON has a likely mistake. */
+  hint: string | null = null
   readonly #callerId: string | null
   #id: string | null
   #member = ''
@@ -112,6 +114,7 @@ export class Trace {
     const { status } = response
     response.headers.set('server-timing', this.timingFor(status >= 400))
     if (status >= 400) response.headers.set('quorate-trace-id', this.id)
+    if (this.hint !== null) response.headers.set('quorate-hint', this.hint)
     return response
   }
 }

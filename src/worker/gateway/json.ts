@@ -54,5 +54,5 @@ export const JSON_ENCODING: ResponseEncoding = {
 
 /** Reads the body of a request with one message, and converts it. Rejects with an EtcdError. */
 export async function readRequest(rpc: Rpc, http: RequestContext): Promise<Uint8Array> {
-  return requestFromJSON(rpc.request, await readBody(http))
+  return requestFromJSON(rpc.request, await readBody(http), http.trace)
 }

@@ -9,6 +9,7 @@ import type { Reservation } from '../../ports.ts'
 import { JsonSplitter } from '../../proto/json/documents.ts'
 import { requestFromJSON } from '../../proto/json/protojson.ts'
 import type { RequestScope } from '../context/context.ts'
+import type { Trace } from '../context/trace.ts'
 import { jsonTooLarge, withBodyTimeout } from '../http/body.ts'
 import { inOwnRequest } from '../service/in-own-request.ts'
 import type { MessageStream, StreamBatch } from '../service/responses.ts'
@@ -24,6 +25,7 @@ const SLICE_BYTES = 4096
  */
 export class RequestBody implements MessageStream {
   readonly #rpc: Rpc
+  readonly #trace: Trace
   readonly #reader: ReadableStreamDefaultReader<Uint8Array> | null
   readonly #reservation: Reservation
   readonly #documents = new JsonSplitter(MAX_JSON_BYTES, jsonTooLarge)
@@ -32,7 +34,12 @@ export class RequestBody implements MessageStream {
   #chunkBytes = 0
   #isEvicted = false
 
-  constructor(rpc: Rpc, body: ReadableStream<Uint8Array> | null, { memory, owner }: RequestScope) {
+  constructor(
+    rpc: Rpc,
+    body: ReadableStream<Uint8Array> | null,
+    { memory, owner, trace }: RequestScope,
+  ) {
+    this.#trace = trace
     this.#rpc = rpc
     this.#reader = body?.getReader() ?? null
     const onEvict = inOwnRequest(() => {
@@ -77,7 +84,8 @@ export class RequestBody implements MessageStream {
   #parse(documents: readonly Uint8Array[]): { requests: Uint8Array[]; error: EtcdError | null } {
     const requests: Uint8Array[] = []
     try {
-      for (const json of documents) requests.push(requestFromJSON(this.#rpc.request, json))
+      for (const json of documents)
+        requests.push(requestFromJSON(this.#rpc.request, json, this.#trace))
       return { requests, error: null }
     } catch (e) {
       if (e instanceof EtcdError) return { requests, error: e }

@@ -43,7 +43,7 @@ export async function postStream(rpc: Rpc, http: RequestContext<GatewayEnv>): Pr
     if (isShort && isUnary(rpc)) {
       // Most keepalive bodies contain a single request, so the response can skip chunked encoding.
       const json = await readBody(http)
-      const only = onlyDocument(rpc, json)
+      const only = onlyDocument(rpc, json, http)
       if (only !== null)
         return rpcResponse((await unary(rpc, only, context, JSON_ENCODING)).body as BodyInit)
       body = new Response(json as BodyInit).body
@@ -56,8 +56,8 @@ export async function postStream(rpc: Rpc, http: RequestContext<GatewayEnv>): Pr
 }
 
 /** Returns the request in `json`, or null unless there is exactly one. */
-function onlyDocument(rpc: Rpc, json: Uint8Array): Uint8Array | null {
-  const read = readJSON(rpc.request, json)
+function onlyDocument(rpc: Rpc, json: Uint8Array, { trace }: RequestContext): Uint8Array | null {
+  const read = readJSON(rpc.request, json, 0, trace)
   if (read === null) return null
   return json.subarray(read.next).every((byte) => byte <= 0x20) ? read.message : null
 }

@@ -15,7 +15,7 @@ const ALLOWED_HEADERS = [
 ].join(', ')
 /** Response headers exposed by CORS, in addition to the safelisted ones. */
 const EXPOSED_HEADERS = [
-  'server-timing, quorate-trace-id, quorate-outcome, quorate-reason, quorate-version',
+  'server-timing, quorate-trace-id, quorate-outcome, quorate-reason, quorate-hint, quorate-version',
   'grpc-metadata-content-type, www-authenticate, content-disposition, retry-after',
 ].join(', ')
 

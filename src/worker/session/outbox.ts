@@ -66,7 +66,8 @@ export class Outbox {
   add(response: SessionResponse): void {
     if (this.#isEnded) return
     this.#responses.push(response)
-    this.#responseBytes += (response.message?.length ?? 0) + (response.text?.length ?? 0)
+    this.#responseBytes +=
+      (response.message?.length ?? 0) + (response.text?.length ?? 0) + (response.hint?.length ?? 0)
     if (this.#responseBytes >= SESSION_CHUNK_BYTES) this.#flush()
     else if (!this.#isFlushScheduled) {
       this.#isFlushScheduled = true

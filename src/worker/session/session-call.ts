@@ -39,7 +39,7 @@ export class SessionCall {
   requests: MessageQueue | null = null
   readonly #session: SessionCallHost
   #request: Uint8Array
-  /** A JSON call reports Server-Timing with its first response. */
+  /** A JSON call reports Server-Timing and any hint with its first response. */
   #needsTiming: boolean
   #unacknowledged = 0
   #onAcknowledged: (() => void) | null = null
@@ -68,7 +68,7 @@ export class SessionCall {
   takeRequest(rpc: Rpc): Uint8Array {
     const request = this.#request
     this.#request = EMPTY
-    if (this.isJSON) return requestFromJSON(rpc.request, request)
+    if (this.isJSON) return requestFromJSON(rpc.request, request, this.trace)
     return checkRequestMessage(rpc, request)
   }
 
@@ -167,7 +167,9 @@ export class SessionCall {
   #add(response: SessionResponse): void {
     const timing = this.#needsTiming ? this.trace.timingFor(Boolean(response.code)) : null
     this.#needsTiming = false
-    this.#session.outbox.add(timing === null ? response : { ...response, timing })
+    this.#session.outbox.add(
+      timing === null ? response : { ...response, timing, hint: this.trace.hint },
+    )
   }
 
   #end(code: Code): void {

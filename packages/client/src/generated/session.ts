@@ -118,6 +118,7 @@ export interface CallResponse {
   readonly timing: string
   readonly reason: string
   readonly retry_after_ms: number
+  readonly hint: string
 }
 export const CallResponse: Message<CallResponse> = {
   call: [1, 'uint32'],
@@ -130,6 +131,7 @@ export const CallResponse: Message<CallResponse> = {
   timing: [8, 'string'],
   reason: [9, 'string'],
   retry_after_ms: [10, 'uint32'],
+  hint: [11, 'string'],
 }
 
 export interface Drain {

@@ -663,6 +663,9 @@ export namespace quorate {
             /** CallResponse retryAfterMs. */
             retryAfterMs: number;
 
+            /** CallResponse hint. */
+            hint: string;
+
             /**
              * Encodes the specified CallResponse message. Does not implicitly {@link quorate.session.CallResponse.verify|verify} messages.
              * @param message CallResponse message or plain object to encode
@@ -716,6 +719,9 @@ export namespace quorate {
 
                 /** CallResponse retryAfterMs */
                 retryAfterMs?: (number|null);
+
+                /** CallResponse hint */
+                hint?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

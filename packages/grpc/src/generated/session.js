@@ -1632,6 +1632,7 @@ export const quorate = $root.quorate = (() => {
              * @property {string|null} [timing] CallResponse timing
              * @property {string|null} [reason] CallResponse reason
              * @property {number|null} [retryAfterMs] CallResponse retryAfterMs
+             * @property {string|null} [hint] CallResponse hint
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -1744,6 +1745,14 @@ export const quorate = $root.quorate = (() => {
             CallResponse.prototype.retryAfterMs = 0;
 
             /**
+             * CallResponse hint.
+             * @member {string} hint
+             * @memberof quorate.session.CallResponse
+             * @instance
+             */
+            CallResponse.prototype.hint = "";
+
+            /**
              * Encodes the specified CallResponse message. Does not implicitly {@link quorate.session.CallResponse.verify|verify} messages.
              * @function encode
              * @memberof quorate.session.CallResponse
@@ -1779,6 +1788,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 9, wireType 2 =*/74).string(message.reason);
                 if (message.retryAfterMs != null && $Object.hasOwnProperty.call(message, "retryAfterMs") && message.retryAfterMs !== 0)
                     writer.uint32(/* id 10, wireType 0 =*/80).uint32(message.retryAfterMs);
+                if (message.hint != null && $Object.hasOwnProperty.call(message, "hint") && message.hint !== "")
+                    writer.uint32(/* id 11, wireType 2 =*/90).string(message.hint);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1911,6 +1922,15 @@ export const quorate = $root.quorate = (() => {
                                 message.retryAfterMs = value;
                             else
                                 delete message.retryAfterMs;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.hint = value;
+                            else
+                                delete message.hint;
                             continue;
                         }
                     }

@@ -114,8 +114,8 @@ export async function serveJsonCall(
 
   let mayBeApplied = false
   // The rejection of a retry says nothing about an earlier attempt.
-  const fail = (status: Status, timing: string): null => {
-    sendError(mayBeApplied ? { ...status, isOutcomeUnknown: true } : status, timing, rpc, response)
+  const fail = (status: Status, call?: SessionCall): null => {
+    sendError(mayBeApplied ? { ...status, isOutcomeUnknown: true } : status, call, rpc, response)
     return null
   }
   // If the cluster has not accepted a session yet, do not wait and retry. It may still be able to
@@ -126,7 +126,7 @@ export async function serveJsonCall(
       upstream = await sessions.start(start, { client, token, signal }, attempts)
     } catch (error) {
       if (error instanceof StatusError && isLoadShedding(error.status.reason))
-        return fail(error.status, '')
+        return fail(error.status)
       // Fall back to the HTTP relay, so that the client gets the cluster's own error.
       const ageMs = requestId === null ? 0 : attempts.onSend()
       const extraHeaders: Header[] = ageMs === 0 ? [] : [['Quorate-Request-Age', String(ageMs)]]
@@ -139,7 +139,7 @@ export async function serveJsonCall(
       // Throwing closes the connection, so that the client cannot mistake a truncated response for
       // a complete response.
       if (!(error instanceof StatusError) || response.headersSent) throw error
-      if (!(error instanceof SessionLost)) return fail(error.status, upstream.timing)
+      if (!(error instanceof SessionLost)) return fail(error.status, upstream)
       // The outcome is unknown, so close the connection, as a crashed etcd would.
       if (error.mayHaveRun && !isIdempotent) throw error
       mayBeApplied ||= rpc.write && error.mayHaveRun
@@ -156,6 +156,7 @@ async function sendResponse(
   let chunk = await upstream.receiveChunk()
   const headers = [...COMMON_HEADERS, 'grpc-metadata-content-type', 'application/grpc']
   if (upstream.timing !== '') headers.push('server-timing', upstream.timing)
+  if (upstream.hint !== '') headers.push('quorate-hint', upstream.hint)
   if (upstream.isDone) headers.push('Content-Length', String(chunk.length))
   response.writeHead(200, headers)
   while (!upstream.isDone) {
@@ -165,7 +166,13 @@ async function sendResponse(
   response.end(chunk)
 }
 
-function sendError(status: Status, timing: string, rpc: Rpc, response: ServerResponse): void {
+function sendError(
+  status: Status,
+  call: SessionCall | undefined,
+  rpc: Rpc,
+  response: ServerResponse,
+): void {
+  const { timing = '', hint } = call ?? {}
   const { code, text, reason, isOutcomeUnknown, retryAfterMs } = status
   // The same format as etcd's gateway.
   const body = rpc.responseStream
@@ -174,6 +181,7 @@ function sendError(status: Status, timing: string, rpc: Rpc, response: ServerRes
   const optional = {
     'server-timing': timing,
     'quorate-trace-id': /^trace;desc=(\w+)/.exec(timing)?.[1],
+    'quorate-hint': hint,
     'quorate-reason': reason,
     'retry-after': retryAfterMs
       ? String(Math.ceil(retryAfterMs / 1000))

@@ -280,6 +280,8 @@ export class SessionCall {
   readonly isMovable: boolean
   /** The value of the `Server-Timing` header. Only JSON calls have one. */
   timing = ''
+  /** The value of the `Quorate-Hint` header, if a JSON call has a likely mistake. */
+  hint = ''
   readonly #session: Session
   readonly #id: number
   readonly #signal: AbortSignal
@@ -353,8 +355,9 @@ export class SessionCall {
   // ---- used by Session ----
 
   onResponse(response: CallResponse): void {
-    const { code, text, reason, unknown, timing, retryAfterMs } = response
+    const { code, text, reason, unknown, timing, hint, retryAfterMs } = response
     if (timing) this.timing = timing
+    if (hint) this.hint = hint
     if (code) {
       const status = { code, text: text ?? '', isOutcomeUnknown: unknown === true }
       const delay = retryAfterMs ? { retryAfterMs } : {}
