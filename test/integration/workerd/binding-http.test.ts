@@ -61,7 +61,7 @@ async function openWatch(via: string, encoding: string) {
     create(create_request: object) {
       const json = JSON.stringify({ create_request })
       webSocket.send(
-        encoding === 'json' ? json : frame(requestFromJSON('WatchRequest', bytes(json))),
+        encoding === 'json' ? json : frame(requestFromJSON('WatchRequest', bytes(json))).slice(),
       )
     },
     async next(): Promise<unknown> {
@@ -110,7 +110,7 @@ test.each([
   ['after another request', ['{}{"create_request":{"key":"YQ=="}}']],
 ])('a create request %s is checked too', async (_, messages) => {
   const watch = await openWatch('prefixed', 'json')
-  for (const message of messages) watch.webSocket.send(message)
+  for (const message of messages) watch.webSocket.send(message.slice())
   expect(await watch.next()).toMatchObject({ error: { message: OUTSIDE } })
 })
 

@@ -1,0 +1,30 @@
+/** A request over a binding cannot escape the binding's limits. */
+import { beforeAll, expect, test, vi } from 'vitest'
+import { userOwner } from '../../../src/base/accounts.ts'
+import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
+import { MAX_JSON_BYTES } from '../../../src/limits.ts'
+import { fetchViaBinding } from '../../../src/worker/binding-http.ts'
+import { Deployment } from '../deployment.ts'
+import { inSession, stubRuntime } from '../identity/permissions/matrix-transports.ts'
+
+beforeAll(stubRuntime)
+
+function send({ ports, env }: Deployment, path: string, init: RequestInit) {
+  const binding = { ports, env, props: { user: 'app' }, ctx: { waitUntil: () => {} } }
+  return fetchViaBinding(binding, new Request(`https://quorate${path}`, init))
+}
+
+test('a login in a session does not get a second account', async () => {
+  const d = Deployment.single()
+  const client = vi.spyOn(d.ports, 'client')
+  const session = send(d, '/v3/session', { headers: { upgrade: 'websocket' } })
+  expect(await inSession(session, RPCS.Range, Uint8Array.of(10, 1, 97), '')).toBe('ok')
+  expect(client.mock.calls.map(([, { owner }]) => owner)).toEqual([userOwner('default', 'app')])
+})
+
+test('a false Content-Length does not lift the size limit', async () => {
+  const body = '{"key":"YQ=="}'.padEnd(MAX_JSON_BYTES + 1)
+  const init = { method: 'POST', headers: { 'content-length': '14' }, body }
+  const { headers } = await send(Deployment.single(), '/v3/kv/range', init)
+  expect(headers.get('quorate-reason')).toBe('messageTooLarge')
+})
