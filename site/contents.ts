@@ -15,6 +15,18 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
     ],
   },
   {
+    title: 'Store and coordinate',
+    pages: [
+      'docs/guides/key-value.md',
+      'docs/guides/watches.md',
+      'docs/guides/locks.md',
+      'docs/guides/leader-election.md',
+      'docs/guides/service-discovery.md',
+      'docs/guides/etcd-clients.md',
+      'docs/guides/kubernetes.md',
+    ],
+  },
+  {
     title: 'Configure an app',
     pages: [
       'docs/guides/configuration.md',
@@ -44,17 +56,6 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
       'docs/guides/backup.md',
       'docs/guides/upgrading.md',
       'docs/guides/troubleshooting.md',
-    ],
-  },
-  {
-    title: 'Store and coordinate',
-    pages: [
-      'docs/guides/key-value.md',
-      'docs/guides/locks.md',
-      'docs/guides/leader-election.md',
-      'docs/guides/service-discovery.md',
-      'docs/guides/etcd-clients.md',
-      'docs/guides/kubernetes.md',
     ],
   },
   {

@@ -3,12 +3,12 @@ export const HOME_FRONTMATTER = {
   layout: 'home',
   hero: {
     name: 'Quorate',
-    text: 'Configuration that stays up',
-    tagline: 'For Cloudflare Workers, through an outage, a typo or a bad change.',
+    text: 'etcd for Cloudflare Workers',
+    tagline: 'A strongly consistent key-value store, and typed configuration that stays up.',
     image: { src: '/docs/ui-config.png', alt: "An app's configuration in the dashboard" },
     actions: [
-      { theme: 'brand', text: 'Get started', link: '/docs/getting-started/tutorial' },
-      { theme: 'alt', text: 'Compare', link: '/docs/getting-started/comparison' },
+      { theme: 'brand', text: 'Use the store', link: '/docs/guides/key-value' },
+      { theme: 'brand', text: 'Configure an app', link: '/docs/getting-started/tutorial' },
     ],
   },
 }

@@ -42,7 +42,7 @@ function renderDiagram(mermaid: string): string {
 
 export default defineConfig({
   title: 'Quorate',
-  description: 'Consistent configuration for Cloudflare Workers, with etcd underneath',
+  description: 'A consistent key-value store and typed configuration for Cloudflare Workers',
   head: [['link', { rel: 'icon', href: logo }]],
   srcDir: 'pages',
   outDir: 'dist',

@@ -1,32 +1,24 @@
 /**
- * Runs the README's first example as printed: its files in workerd, and its commands against a
- * deployment with a root password. Only Wrangler and the Cloudflare account are replaced.
+ * Runs the README's examples as printed: its files in workerd, and its commands against a local
+ * cluster or a deployment with a root password. Only Wrangler and the account are replaced.
  */
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { buildSync } from 'esbuild'
-import { Miniflare } from 'miniflare'
+import { connect } from '@quorate/client'
+import { LeaseTimeToLive } from '@quorate/client/rpc'
 import { expect, onTestFinished, test } from 'vitest'
-import { WORKER_BUILD_OPTIONS } from '../../../packages/server/src/runtime/bundle.ts'
-import { workerWithMembers } from '../../harness/miniflare.ts'
-import { launch, root, temporaryDir } from '../../harness/processes.ts'
+import { launch, root, start, temporaryDir, waitForUrl } from '../../harness/processes.ts'
+import { blocksOf, PASSWORD, POLL, sectionOf, startApps } from './examples.ts'
 
-const PASSWORD = 'correct-horse'
-const POLL = { timeout: 120_000, interval: 50 }
+const worker = sectionOf('README.md', 'Use it from a Worker')
+const configuration = sectionOf('README.md', 'Typed configuration')
+const commands = blocksOf(configuration, 'sh').join('').replace(/ +#.*/g, '').trim().split('\n')
 
-const [example = ''] = readFileSync(join(root, 'README.md'), 'utf8').split('\n## ')
-const blocksOf = (language: string) =>
-  [...example.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, 'gms'))].map(
-    ([, c = '']) => c,
-  )
-const commands = blocksOf('sh').flatMap((code) => code.replace(/ +#.*/g, '').trim().split('\n'))
-
-/** Writes the example's files into a Worker project that knows nothing else about Quorate. */
+/** Creates a Worker project that has the packages, but is not set up for Quorate. */
 function createApp(dir: string): void {
   const write = (file: string, text: string) =>
     writeFileSync(join(dir, file), text, { mode: 0o700 })
-  for (const code of blocksOf('ts')) write(/^\/\/ (.*)/.exec(code)?.[1] ?? '', code)
-  write('shop.json', blocksOf('json').join(''))
+  write('index.ts', blocksOf(worker, 'ts').join(''))
   write('package.json', '{ "type": "module", "scripts": { "deploy": "wrangler deploy" } }')
   write(
     'wrangler.json',
@@ -46,30 +38,33 @@ ${exec('packages/cli/test/integration/fake-wrangler.ts')}`,
   )
 }
 
-/** Configures one isolate of the app, with the binding from its Wrangler configuration. */
-function isolate(name: string, dir: string) {
-  const config = JSON.parse(readFileSync(join(dir, 'wrangler.json'), 'utf8'))
-  const [{ binding, service, entrypoint, props }] = config.services
-  const { outputFiles } = buildSync({
-    ...WORKER_BUILD_OPTIONS,
-    conditions: ['@quorate/source', ...WORKER_BUILD_OPTIONS.conditions],
-    entryPoints: [join(dir, config.main)],
-    write: false,
-  })
-  const modules = { 'app.mjs': { type: 'esm', contents: outputFiles[0]?.text } }
-  return {
-    config: {
-      name,
-      compatibilityDate: config.compatibility_date,
-      compatibilityFlags: config.compatibility_flags,
-      manifest: { mainModule: 'app.mjs', modulesRoot: '/', modules },
-      env: { [binding]: { type: 'worker', worker: service, exportName: entrypoint, props } },
-    },
-    dev: { unsafeDirectSockets: [{ port: 0 }] },
+test('the first commands print what the README shows', async () => {
+  const section = sectionOf('README.md', 'Start a cluster')
+  expect(blocksOf(section, 'sh')).toEqual([
+    'npm install && npm start\n',
+    'npm install && npm test\n',
+  ])
+  const dir = temporaryDir(onTestFinished)
+  const url = await waitForUrl(start(['--port', '0', '--data-dir', dir], { direct: true }))
+  const env = {
+    QUORATE_ENDPOINTS: url,
+    QUORATE_COMMAND_TIMEOUT: '60s',
+    QUORATE_DIAL_TIMEOUT: '60s',
   }
-}
+  const steps = blocksOf(section, 'console').join('').split('$ npx quorate ').slice(1)
+  expect(steps.map((step) => step.split(' ')[0])).toEqual(['put', 'get', 'watch'])
+  for (const step of steps) {
+    const [command = '', ...lines] = step.split('\n')
+    const cli = launch('bash', ['-c', `exec node packages/cli/bin/quorate.js ${command}`], env)
+    onTestFinished(() => void cli.child.kill())
+    if (!command.startsWith('watch')) expect(await cli.exited, cli.output()).toBe(0)
+    await expect.poll(cli.output, POLL).toBe(lines.join('\n'))
+  }
+})
 
-test("the README's first example keeps its promises", { timeout: 600_000 }, async () => {
+test("the README's Worker and configuration keep their promises", {
+  timeout: 600_000,
+}, async () => {
   const dir = temporaryDir(onTestFinished)
   createApp(dir)
   const env: Record<string, string> = {
@@ -83,53 +78,51 @@ test("the README's first example keeps its promises", { timeout: 600_000 }, asyn
     expect(await exited, `${command}\n${output()}`).toBe(code)
     return output()
   }
-  const [init = '', deploy = '', release = '', typo = '', rollout = '', kill = '', ...rest] =
-    commands
+  const [init = '', deploy = '', typo = '', kill = '', ...rest] = commands
   expect(rest).toEqual([])
+  const read = (file: string) => readFileSync(join(dir, file), 'utf8')
+  await run(`${/`(npx quorate .*?)`/.exec(worker)?.[1]} --yes`)
+  const store = read('index.ts')
+
+  for (const code of blocksOf(configuration, 'ts'))
+    writeFileSync(join(dir, /^\/\/ (.*)/.exec(code)?.[1] ?? ''), code)
+  const [, values = '', valuesFile = ''] = /`(\{.*\})` in `(.*?)`/.exec(configuration) ?? []
+  writeFileSync(join(dir, valuesFile), values)
   await run(`${init} --yes`)
 
-  const vars = { QUORATE_MEMBERS: 'm1,m2,m3', QUORATE_ROOT_PASSWORD: PASSWORD }
-  const miniflare = new Miniflare({
-    telemetry: { enabled: false },
-    handleStructuredLogs: () => {},
-    workers: [
-      workerWithMembers('quorate', './src/testing/index.ts', vars),
-      isolate('running', dir),
-      isolate('new', dir),
-    ],
-  } as never)
+  const apps = { store, running: read('index.ts'), new: read('index.ts') }
+  const miniflare = startApps(apps, JSON.parse(read('wrangler.json')), dir)
   onTestFinished(() => miniflare.dispose())
   env.URL = (await miniflare.ready).origin
-  const visit = async (name: string, headers = {}) => {
-    const response = await fetch(await miniflare.unsafeGetDirectURL(name), { headers })
+  const visit = async (name: string) => {
+    const response = await fetch(await miniflare.unsafeGetDirectURL(name))
     return `${response.status} ${await response.text()}`
   }
 
-  await run(`QUORATE_PASSWORD=${PASSWORD} ${deploy}`)
-  expect(await run(release)).toContain('The app is deployed')
-  await expect.poll(() => visit('running'), POLL).toBe('200 Welcome')
+  expect(await run(`QUORATE_PASSWORD=${PASSWORD} ${deploy}`)).toContain('The app is deployed')
+
+  expect(await visit('store')).toBe('200 green')
+  const q = connect({ url: env.URL, username: 'root', password: PASSWORD, timeout: 60_000 })
+  onTestFinished(() => q.close())
+  const ID = (await q.get('invites/ann'))?.lease ?? 0n
+  expect((await q.call(LeaseTimeToLive, { ID })).grantedTTL).toBe(600n)
+  expect(await q.get('report').text()).toBe('done')
+  expect(await q.getAll({ prefix: 'locks/' })).toHaveLength(0)
+
+  await expect.poll(() => visit('running'), POLL).toBe('200 Open')
 
   // The cluster also rejects the typo from a tool that does not check it.
   expect(await run(typo, 1)).toContain('Nothing was written')
   const put = 'npx quorate put shop/checkout \'"ture"\' --env production'
   expect(await run(put, 1)).toContain('expected true or false')
 
-  await run(`${rollout} --detach`)
-  let user = 0
-  const visitors = () =>
-    Promise.all(
-      Array.from({ length: 10 }, () => visit('running', { 'cf-connecting-ip': `::${user++}` })),
-    )
-  await expect.poll(visitors, POLL).toContain('200 Sale')
-  expect(await visit('running')).toBe('200 Welcome')
-
   await run(kill)
   expect(await visit('running')).toBe('200 Orders are paused')
   await run(kill.replace('false', 'true'))
-  expect(await visit('running')).toBe('200 Welcome')
+  expect(await visit('running')).toBe('200 Open')
 
   const body = JSON.stringify({ do: 'cutOff', members: ['m1', 'm2', 'm3'] })
   await fetch(`${env.URL}/testing?cluster=default`, { method: 'POST', body })
   expect(await visit('new')).toBe('200 Orders are paused')
-  expect(await visit('running')).toBe('200 Welcome')
+  expect(await visit('running')).toBe('200 Open')
 })
