@@ -96,8 +96,8 @@ const GROUPS = Object.entries(COMMANDS).map(
   ([heading, group]) => [heading, Object.keys(group)] as const,
 )
 
-const DESCRIPTION = `Quorate is consistent configuration for Cloudflare Workers, built so that an
-outage, a typo or a bad change does not take your app down.`
+const DESCRIPTION = `Quorate is a strongly consistent key-value store for Cloudflare Workers, with
+etcd's v3 API.`
 
 const FULL_HELP_FOOTER = `
 You can also set global options with environment variables, such as
