@@ -55,10 +55,14 @@ test('the first commands print what the README shows', async () => {
   expect(steps.map((step) => step.split(' ')[0])).toEqual(['put', 'get', 'watch'])
   for (const step of steps) {
     const [command = '', ...lines] = step.split('\n')
-    const cli = launch('bash', ['-c', `exec node packages/cli/bin/quorate.js ${command}`], env)
+    const cli = launch(
+      'bash',
+      ['-c', `exec node packages/cli/bin/quorate.js 2>&1 --env local ${command}`],
+      env,
+    )
     onTestFinished(() => void cli.child.kill())
     if (!command.startsWith('watch')) expect(await cli.exited, cli.output()).toBe(0)
-    await expect.poll(cli.output, POLL).toBe(lines.join('\n'))
+    await expect.poll(cli.output, POLL).toBe(lines.join('\n').replace('http://127.0.0.1:2379', url))
   }
 })
 
@@ -78,7 +82,7 @@ test("the README's Worker and configuration keep their promises", {
     expect(await exited, `${command}\n${output()}`).toBe(code)
     return output()
   }
-  const [init = '', deploy = '', typo = '', kill = '', ...rest] = commands
+  const [init = '', deploy = '', release = '', typo = '', kill = '', ...rest] = commands
   expect(rest).toEqual([])
   const read = (file: string) => readFileSync(join(dir, file), 'utf8')
   await run(`${/`(npx quorate .*?)`/.exec(worker)?.[1]} --yes`)
@@ -99,7 +103,8 @@ test("the README's Worker and configuration keep their promises", {
     return `${response.status} ${await response.text()}`
   }
 
-  expect(await run(`QUORATE_PASSWORD=${PASSWORD} ${deploy}`)).toContain('The app is deployed')
+  await run(`QUORATE_PASSWORD=${PASSWORD} ${deploy}`)
+  expect(await run(release)).toContain('The app is deployed')
 
   expect(await visit('store')).toBe('200 green')
   const q = connect({ url: env.URL, username: 'root', password: PASSWORD, timeout: 60_000 })
