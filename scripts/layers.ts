@@ -91,8 +91,8 @@ const PURE = ['raft', 'bbolt', 'base']
 /** npm packages that pure folders may import because they do no I/O. */
 const PURE_PACKAGES = ['ipaddr.js']
 
-/** The only folder that counts as a shared contract. Layers import it through src/limits.ts. */
-const LIMITS_FOLDER = 'limits'
+/** The folders that count as shared contracts. */
+const CONTRACT_FOLDERS = ['errors', 'limits']
 
 /** The only file that may cast to a branded type. It defines their constructors. */
 const BRANDS_FILE = 'src/types.ts'
@@ -138,7 +138,7 @@ export function importViolation(file: string, target: string): string | undefine
     if (folder !== '' && rowIndex(LAYERS, folder) < 0)
       return `src/${folder} is not in any layer. Add it to LAYERS in scripts/layers.ts`
   if (to.folder === '')
-    return path.startsWith(`src/${LIMITS_FOLDER}/`) && from.folder !== ''
+    return path.startsWith('src/limits/') && from.folder !== ''
       ? 'import limits through src/limits.ts'
       : undefined
   if (from.folder === '') return 'shared contracts may not import from a layer'
@@ -160,8 +160,8 @@ export function importViolation(file: string, target: string): string | undefine
 const SHARED = [
   'package.json',
   'src/proto/etcd.proto',
-  'src/codes.ts',
-  'src/errors.ts',
+  'src/errors/codes.ts',
+  'src/errors/index.ts',
   'src/backup/hashkv.ts',
   'src/backup/status.ts',
   'src/base/billing.ts',
@@ -250,7 +250,7 @@ function moduleViolation(folder: string, from: string, to: string): string | und
 /** Returns a path's top-level folder ('' for a shared contract) and its module ('.' if none). */
 function layerLocation(path: string): { readonly folder: string; readonly module: string } {
   const [folder = '', module = '.'] = path.split('/').slice(1, -1)
-  return folder === LIMITS_FOLDER ? { folder: '', module: '.' } : { folder, module }
+  return CONTRACT_FOLDERS.includes(folder) ? { folder: '', module: '.' } : { folder, module }
 }
 
 function rowIndex(rows: readonly (readonly string[])[], name: string): number {

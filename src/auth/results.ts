@@ -2,7 +2,7 @@
  * Result codes for auth operations. They share a number space with the codes in
  * src/mvcc/model/results.ts and are persisted, so never reuse a number.
  */
-import { Errors, type EtcdError } from '../errors.ts'
+import { Errors, type EtcdError } from '../errors/index.ts'
 
 export const AuthResult = {
   Ok: 0,

@@ -4,7 +4,8 @@
  * the snapshot is complete.
  */
 import { compareBytes, concat, EMPTY, textOf } from '../base/bytes.ts'
-import { blob, firstRow, type Sql } from '../ports.ts'
+import { blob, firstRow } from '../base/sql.ts'
+import type { Sql } from '../ports.ts'
 import { quorate } from '../proto/generated/storage.js'
 import { toNumber } from '../proto/int64.ts'
 import { type AuthRevision, authRevision, type LogIndex, logIndex } from '../types.ts'

@@ -6,7 +6,7 @@
 import { type AuthRow, AuthRowKind } from '../auth/index.ts'
 import { EMPTY } from '../base/bytes.ts'
 import type { Database, Sized } from '../bbolt/index.ts'
-import { Errors } from '../errors.ts'
+import { Errors } from '../errors/index.ts'
 import { leaseIdFromBytes } from '../lease/index.ts'
 import {
   BACKUP_FORMAT,

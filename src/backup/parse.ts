@@ -8,7 +8,7 @@ import { isApiKeyName } from '../base/api-key.ts'
 import { EMPTY, textOf } from '../base/bytes.ts'
 import { bytesOfHex } from '../base/hex.ts'
 import type { BucketEntry } from '../bbolt/index.ts'
-import { EtcdError } from '../errors.ts'
+import { EtcdError } from '../errors/index.ts'
 import { toPermission } from '../etcd/auth.ts'
 import { decode } from '../etcd/codec.ts'
 import {

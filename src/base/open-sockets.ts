@@ -1,5 +1,5 @@
 /** Limits on open sockets: in total, and per network for unauthenticated clients. */
-import { Code, EtcdError } from '../errors.ts'
+import { Code, EtcdError } from '../errors/index.ts'
 
 /**
  * Counts open sockets. Pass a null network if the client is authenticated or its address is

@@ -2,7 +2,7 @@
  * Maps gRPC errors to HTTP statuses, stream messages and WebSocket close codes. Shared by the edge
  * and by the sockets that members serve directly.
  */
-import { Code, type EtcdError } from '../errors.ts'
+import { Code, type EtcdError } from '../errors/index.ts'
 
 const STATUS: Readonly<Record<Code, readonly [number, string]>> = {
   [Code.OK]: [200, 'OK'],

@@ -2,7 +2,7 @@
  * Parsing of member URLs. A new member's peer URL, `http://<member>.<region>:2380`, encodes its
  * name and the region of its Durable Object.
  */
-import { Code, Errors, EtcdError } from '../errors.ts'
+import { Code, Errors, EtcdError } from '../errors/index.ts'
 import { parseRegion } from './regions.ts'
 
 /** A new member's name, region (empty for no preference) and normalized peer URLs. */

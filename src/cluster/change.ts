@@ -2,7 +2,7 @@
  * Pure functions that validate a membership change at apply time (etcd's
  * ValidateConfigurationChange) and compute the new membership. Every member gets the same result.
  */
-import { type ErrorFor, Errors } from '../errors.ts'
+import { type ErrorFor, Errors } from '../errors/index.ts'
 import type { LogIndex, MemberId } from '../types.ts'
 import { asVoter, type MemberInfo, type Membership } from './membership.ts'
 

@@ -3,7 +3,7 @@
  * changes only through its log. A cluster is recorded before its first member is created, and stays
  * in the list until its last member has been notified of the deletion.
  */
-import { Code, EtcdError } from '../errors.ts'
+import { Code, EtcdError } from '../errors/index.ts'
 import { MAX_CLUSTER_LIST_BYTES, MAX_CLUSTERS } from '../limits.ts'
 import type { ClusterId } from '../types.ts'
 import { DEFAULT_CLUSTER, isName, objectName, objectPrefix } from './names.ts'

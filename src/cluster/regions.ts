@@ -3,7 +3,7 @@
  * only when it creates the object. A jurisdiction is a guarantee, and is part of the object's ID.
  * See https://developers.cloudflare.com/durable-objects/reference/data-location/.
  */
-import { Code, EtcdError } from '../errors.ts'
+import { Code, EtcdError } from '../errors/index.ts'
 import { splitCommaList } from './names.ts'
 
 /** All location hints that Cloudflare supports. */

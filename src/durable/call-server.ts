@@ -7,7 +7,7 @@
  * duration depends on the data therefore needs no timeout, and the edge still detects a failed
  * member.
  */
-import { errorFields } from '../errors.ts'
+import { errorFields } from '../errors/index.ts'
 import {
   BATCH_LINGER_MS,
   CALL_OVERHEAD_BYTES,

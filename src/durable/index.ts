@@ -10,7 +10,7 @@ import { parseClientURLs } from '../cluster/address.ts'
 import { parseMachine } from '../cluster/machine.ts'
 import { EDGE_ORIGIN } from '../cluster/names.ts'
 import { parseWarmClusters } from '../cluster/warm-clusters.ts'
-import { Errors } from '../errors.ts'
+import { Errors } from '../errors/index.ts'
 import { MAX_QUOTA_BYTES } from '../limits.ts'
 import {
   Member,

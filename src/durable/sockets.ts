@@ -6,7 +6,7 @@
 
 import { invariant } from '../base/invariant.ts'
 import { OpenSockets } from '../base/open-sockets.ts'
-import { Errors, type EtcdError } from '../errors.ts'
+import { Errors, type EtcdError } from '../errors/index.ts'
 import {
   MAX_ATTACHMENT_BYTES,
   MAX_CLIENT_SOCKETS,

@@ -1,7 +1,7 @@
 /** The only place that turns the name of a member's object into an ID and a stub. */
 import { jurisdictionOf } from '../cluster/names.ts'
 import { isRegion, jurisdictionError } from '../cluster/regions.ts'
-import { Errors, type EtcdError } from '../errors.ts'
+import { Errors, type EtcdError } from '../errors/index.ts'
 import type { PeerAddress } from '../ports.ts'
 
 /**

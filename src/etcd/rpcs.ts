@@ -1,6 +1,6 @@
 /** Validates etcd requests before they reach a member, and looks up RPCs by ID. */
 
-import { Errors } from '../errors.ts'
+import { Errors } from '../errors/index.ts'
 import { MAX_BODY_BYTES } from '../limits.ts'
 import { bounds, checkRequest, isReadOnly } from '../mvcc/model/validate.ts'
 import { decodeCachedCopy } from './cache.ts'

@@ -1,6 +1,6 @@
 /** Rules of the Settlement service that the edge and the members share. */
 
-import { Code, EtcdError } from '../errors.ts'
+import { Code, EtcdError } from '../errors/index.ts'
 import { CLOCK_LAG_MS, CLOCK_STEP_MS, FRESH_MS, MAX_CACHE_LIFETIME_MS } from '../limits.ts'
 import { decode } from './codec.ts'
 

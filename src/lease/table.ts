@@ -2,15 +2,8 @@
  * Storage for leases and their attached keys. Both are replicated through the log, but each member
  * keeps its own due times.
  */
-import {
-  blob,
-  firstRow,
-  readKeyRows,
-  rowLimitAfter,
-  SHORT_KEY,
-  type Sql,
-  type SqlValue,
-} from '../ports.ts'
+import { blob, firstRow, readKeyRows, rowLimitAfter, SHORT_KEY } from '../base/sql.ts'
+import type { Sql, SqlValue } from '../ports.ts'
 import { type LeaseId, type LogIndex, logIndex } from '../types.ts'
 import { leaseBytes, leaseIdFromBytes } from './id.ts'
 

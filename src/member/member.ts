@@ -9,7 +9,7 @@
 
 import { EMPTY } from '../base/bytes.ts'
 import { invariant } from '../base/invariant.ts'
-import { Errors, type EtcdError, UNINITIALIZED } from '../errors.ts'
+import { Errors, type EtcdError, UNINITIALIZED } from '../errors/index.ts'
 import { StoreFormatError } from '../mvcc/index.ts'
 import type {
   ClientSocket,

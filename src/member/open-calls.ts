@@ -1,4 +1,4 @@
-import { Errors, type EtcdError } from '../errors.ts'
+import { Errors, type EtcdError } from '../errors/index.ts'
 import { accountOf, callOwner } from '../etcd/call-owner.ts'
 import type { Memory, Owner } from '../ports.ts'
 import type { IncomingCall } from './api/call-meter.ts'

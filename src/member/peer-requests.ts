@@ -2,7 +2,7 @@
  * Handles pipeline requests from peers. Requests to a removed member are handled in
  * bootstrap/removed-member.ts instead.
  */
-import { UNINITIALIZED } from '../errors.ts'
+import { UNINITIALIZED } from '../errors/index.ts'
 import type { Sql } from '../ports.ts'
 import type { quorate } from '../proto/generated/member.js'
 import { fromU64, toU64 } from '../proto/int64.ts'

@@ -1,5 +1,5 @@
 import { membersVersion } from '../cluster/membership.ts'
-import { Code, Errors, EtcdError } from '../errors.ts'
+import { Code, Errors, EtcdError } from '../errors/index.ts'
 import type { CallDispatcher } from './api/dispatch.ts'
 import type { RemovedMember } from './bootstrap/removed-member.ts'
 import type { Engine } from './engine/engine.ts'

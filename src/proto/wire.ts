@@ -6,7 +6,7 @@
  * converted to doubles.
  */
 import { EMPTY, textOf } from '../base/bytes.ts'
-import { Code, EtcdError } from '../errors.ts'
+import { Code, EtcdError } from '../errors/index.ts'
 
 /** Wire types. */
 export const VARINT = 0

@@ -3,7 +3,7 @@
  * same, but the caller and the cluster come from the binding's props.
  */
 
-import { Code, EtcdError } from '../errors.ts'
+import { Code, EtcdError } from '../errors/index.ts'
 import { type BindingContext, requestScope } from './binding/binding.ts'
 import { Trace } from './context/trace.ts'
 import { RequestHeaders } from './http/request-headers.ts'

@@ -3,7 +3,7 @@
 import { Hono } from 'hono'
 import { DEFAULT_CLUSTER } from '../cluster/names.ts'
 import type { MemoryEnv } from '../durable/memory.ts'
-import { Code } from '../errors.ts'
+import { Code } from '../errors/index.ts'
 import type { Rpc } from '../etcd/generated/rpcs.ts'
 import { RPCS } from '../etcd/generated/rpcs.ts'
 import {

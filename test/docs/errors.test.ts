@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { Code, Errors, type EtcdError, REASONS } from '../../src/errors.ts'
+import { Code, Errors, type EtcdError, REASONS } from '../../src/errors/index.ts'
 
 const rows = [
   ...readFileSync('docs/reference/errors.md', 'utf8').matchAll(/^\| `(\w+)` +\| (\w+) /gm),

@@ -4,7 +4,7 @@
 
 import { expect, test } from 'vitest'
 import { concat } from '../../src/base/bytes.ts'
-import { EtcdError } from '../../src/errors.ts'
+import { EtcdError } from '../../src/errors/index.ts'
 import { RPCS } from '../../src/etcd/generated/rpcs.ts'
 import { MAX_TOKEN_CHARS } from '../../src/limits.ts'
 import { frame } from '../../src/proto/frames.ts'

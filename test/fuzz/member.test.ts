@@ -6,7 +6,7 @@
 import { expect, test } from 'vitest'
 import { encodeListChange } from '../../src/cluster/list-wire.ts'
 import { CallServer } from '../../src/durable/call-server.ts'
-import { Code } from '../../src/errors.ts'
+import { Code } from '../../src/errors/index.ts'
 import type { Rpc } from '../../src/etcd/generated/rpcs.ts'
 import { RPCS } from '../../src/etcd/generated/rpcs.ts'
 import { quorate } from '../../src/proto/generated/member.js'

@@ -1,6 +1,6 @@
 /** An in-process cluster on virtual time, for scripted test scenarios and cost measurements. */
 import { replicaName, replicaPeerURL } from '../../src/cluster/replicas.ts'
-import { Errors } from '../../src/errors.ts'
+import { Errors } from '../../src/errors/index.ts'
 import type { EngineOptions } from '../../src/member/engine/options.ts'
 import { Member } from '../../src/member/index.ts'
 import { noCrashes, type Ports } from '../../src/ports.ts'

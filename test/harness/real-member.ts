@@ -2,7 +2,7 @@
 
 import { readAuthRows } from '../../src/auth/index.ts'
 import type { Membership } from '../../src/cluster/membership.ts'
-import { Errors } from '../../src/errors.ts'
+import { Errors } from '../../src/errors/index.ts'
 import type { Engine } from '../../src/member/engine/engine.ts'
 import type { Member } from '../../src/member/member.ts'
 import { SqlLog } from '../../src/member/storage/sql-log.ts'

@@ -1,8 +1,9 @@
 /** Direct access to the key versions on a member's disk, for tests that bypass the API. */
 import { equalBytes } from '../../src/base/bytes.ts'
+import { blob } from '../../src/base/sql.ts'
 import type { Version } from '../../src/mvcc/model/version.ts'
 import { decodeRecords, RecordWriter, recordToVersion } from '../../src/mvcc/tables/record.ts'
-import { blob, type Sql } from '../../src/ports.ts'
+import type { Sql } from '../../src/ports.ts'
 
 /** Returns all versions in the history, in revision order. */
 export function storedVersions(sql: Sql): Version[] {

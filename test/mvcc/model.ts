@@ -3,7 +3,7 @@
  * every query. It follows etcd's code operation by operation, so that it is unlikely to share a bug
  * with the store under test.
  */
-import type { EtcdError } from '../../src/errors.ts'
+import type { EtcdError } from '../../src/errors/index.ts'
 import { Result, resultToError } from '../../src/mvcc/index.ts'
 import type {
   Compare,

@@ -1,5 +1,5 @@
 /** A store with its own database, driven the same way a member drives it. */
-import { EtcdError } from '../../src/errors.ts'
+import { EtcdError } from '../../src/errors/index.ts'
 import {
   type ApplyOutcome,
   type Batch,

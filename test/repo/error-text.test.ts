@@ -6,11 +6,11 @@ import { globSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { ETCD_TEXTS as CLI_TEXTS } from '../../packages/cli/src/reason.ts'
 import { ETCD_TEXTS } from '../../packages/client/src/base/etcd-texts.ts'
-import { Errors, type EtcdError } from '../../src/errors.ts'
+import { Errors, type EtcdError } from '../../src/errors/index.ts'
 
 /** Files that may match on a message because no code or reason is available. */
 const EXEMPT: Readonly<Record<string, string>> = {
-  'src/errors.ts': "etcd's client identifies its own errors by message prefix",
+  'src/errors/index.ts': "etcd's client identifies its own errors by message prefix",
   'src/base/platform-errors.ts': "the platform's SQLite errors have no code",
 }
 

@@ -2,7 +2,7 @@
 import '../harness/digest.ts'
 import { concat } from '../../src/base/bytes.ts'
 import { DEFAULT_CLUSTER } from '../../src/cluster/names.ts'
-import { EtcdError } from '../../src/errors.ts'
+import { EtcdError } from '../../src/errors/index.ts'
 import type { quorate } from '../../src/proto/generated/member.js'
 import { restore } from '../../src/worker/admin/restore.ts'
 import type { EdgePorts } from '../../src/worker/context/context.ts'

@@ -4,7 +4,7 @@
  * end up with the snapshot's state.
  */
 
-import { Code, Errors } from '../../src/errors.ts'
+import { Code, Errors } from '../../src/errors/index.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { type FaultCounts, violated } from '../harness/faults.ts'
 import type { Loop } from '../harness/loop.ts'

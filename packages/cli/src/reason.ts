@@ -1,5 +1,5 @@
 import { QuorateError } from '@quorate/client'
-import type { Reason } from '../../../src/errors.ts'
+import type { Reason } from '../../../src/errors/index.ts'
 
 export type { Reason }
 

@@ -1,6 +1,6 @@
 /** A minimal server on fake timers whose streams expire and whose sessions drain on command. */
 import { streamError } from '../../../src/base/status.ts'
-import { Errors } from '../../../src/errors.ts'
+import { Errors } from '../../../src/errors/index.ts'
 import { ClientMessage, ServerMessage } from '../src/generated/session.ts'
 import { type Client, connect } from '../src/index.ts'
 import * as etcd from '../src/rpc.ts'

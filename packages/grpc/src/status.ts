@@ -28,7 +28,7 @@ export function httpStatus(code: number): number {
 export interface Status {
   readonly code: number
   readonly text: string
-  /** The machine-readable name of the error (src/errors.ts). Code must not match on `text`. */
+  /** The machine-readable name of the error (src/errors/). Code must not match on `text`. */
   readonly reason?: string
   /** A write may have been applied despite the error. */
   readonly isOutcomeUnknown?: boolean

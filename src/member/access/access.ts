@@ -12,7 +12,7 @@ import {
 } from '../../auth/index.ts'
 import { parseApiKey } from '../../base/api-key.ts'
 import { DEFAULT_CLUSTER, isDefaultPrefix } from '../../cluster/names.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { TOKEN_TTL_MS } from '../../limits.ts'
 import type { Store } from '../../mvcc/index.ts'
 import type { quorate } from '../../proto/generated/member.js'

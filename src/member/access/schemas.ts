@@ -5,7 +5,7 @@
 import { ANONYMOUS_PRINCIPAL, AuthResult, type Principal } from '../../auth/index.ts'
 import { compareBytes, concat, EMPTY, textOf } from '../../base/bytes.ts'
 import { FairRateLimit } from '../../base/fair-rate-limit.ts'
-import { Errors, type EtcdError } from '../../errors.ts'
+import { Errors, type EtcdError } from '../../errors/index.ts'
 import { MAX_SCHEMA_PREFIX_BYTES, SCHEMA_STEPS_PER_SECOND } from '../../limits.ts'
 import {
   type KeyValue,

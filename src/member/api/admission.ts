@@ -2,7 +2,7 @@
  * Reserves memory for each request until its response is ready. The reservations bound all of a
  * member's call queues and limit each user to a share of them.
  */
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import {
   CALL_OVERHEAD_BYTES,
   MAX_ROLLBACK_BYTES,

@@ -6,7 +6,7 @@ import { EMPTY, textOf } from '../../base/bytes.ts'
 import { invariant } from '../../base/invariant.ts'
 import { LoginRateLimiter, RateLimiter } from '../../base/rate-limiter.ts'
 import { isDefaultPrefix } from '../../cluster/names.ts'
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import { decodeAuthOp, fromPermission } from '../../etcd/auth.ts'
 import { decode, encode } from '../../etcd/codec.ts'
 import {

@@ -1,7 +1,7 @@
 /** Records call metrics and logs slow calls. */
 
 import { hexOf } from '../../base/hex.ts'
-import type { Reason } from '../../errors.ts'
+import type { Reason } from '../../errors/index.ts'
 import { hasFlag } from '../../etcd/methods.ts'
 import { SLOW_CALL_MS } from '../../limits.ts'
 import type { Clock, Reservation } from '../../ports.ts'

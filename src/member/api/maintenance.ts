@@ -5,7 +5,7 @@
 
 import { EMPTY } from '../../base/bytes.ts'
 import { assertNever, invariant } from '../../base/invariant.ts'
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import { decode, encode } from '../../etcd/codec.ts'
 import {
   AlarmAction,

@@ -6,7 +6,7 @@ import { clusterJurisdiction, type MemberInfo, type Membership } from '../../clu
 import { addedObjectName, hexId } from '../../cluster/names.ts'
 import { jurisdictionError } from '../../cluster/regions.ts'
 import { firstReplicaId, replicaName } from '../../cluster/replicas.ts'
-import { Errors, type EtcdError } from '../../errors.ts'
+import { Errors, type EtcdError } from '../../errors/index.ts'
 import { decode, encode, type Messages } from '../../etcd/codec.ts'
 import type { Header } from '../../etcd/convert.ts'
 import type { MethodOf } from '../../etcd/methods.ts'

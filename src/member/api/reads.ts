@@ -1,7 +1,7 @@
 /** Serves key reads, including paged ranges, at the requested consistency level. */
 import { ANONYMOUS_PRINCIPAL } from '../../auth/index.ts'
 import { EMPTY } from '../../base/bytes.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { type CachedCopy, decodeCachedCopy, withCacheStatus } from '../../etcd/cache.ts'
 import { accountOf } from '../../etcd/call-owner.ts'
 import { decode, encode } from '../../etcd/codec.ts'

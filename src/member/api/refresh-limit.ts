@@ -6,7 +6,7 @@
  * at a fixed rate, however many there are. Other readers wait only briefly.
  */
 import { FairRateLimit } from '../../base/fair-rate-limit.ts'
-import { Errors, type EtcdError } from '../../errors.ts'
+import { Errors, type EtcdError } from '../../errors/index.ts'
 import { MAX_REFRESH_DELAY_MS, MAX_REFRESHES_PER_SECOND, RETRY_AFTER_MS } from '../../limits.ts'
 
 /** The rate at which an account's shed readers return, as a share of the limit. */

@@ -1,6 +1,6 @@
 /** Validates the request that starts a rollout, and fills in its defaults. */
 import { equalBytes } from '../../base/bytes.ts'
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import { decode, encode } from '../../etcd/codec.ts'
 import {
   MAX_REVISION_MESSAGE_BYTES,

@@ -3,7 +3,7 @@ import { ANONYMOUS_PRINCIPAL, AuthResult, type Principal } from '../../auth/inde
 import { EMPTY } from '../../base/bytes.ts'
 import { FairRateLimit } from '../../base/fair-rate-limit.ts'
 import { assertNever } from '../../base/invariant.ts'
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import { accountOf } from '../../etcd/call-owner.ts'
 import { decode, encode, type Messages } from '../../etcd/codec.ts'
 import type { MethodOf } from '../../etcd/methods.ts'

@@ -1,7 +1,7 @@
 /** Serves the schemas of prefixes to those who may read their fields. */
 import { AuthResult, type Principal } from '../../auth/index.ts'
 import { concat, EMPTY } from '../../base/bytes.ts'
-import { EtcdError } from '../../errors.ts'
+import { EtcdError } from '../../errors/index.ts'
 import type { Messages } from '../../etcd/codec.ts'
 import { MAX_SCHEMA_PREFIX_BYTES } from '../../limits.ts'
 import { type Budget, PrefixSchema, SchemaError, STEPS } from '../../schema/index.ts'

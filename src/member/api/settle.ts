@@ -2,7 +2,7 @@
 
 import { assertNever } from '../../base/invariant.ts'
 import type { MemberInfo } from '../../cluster/membership.ts'
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import { encode } from '../../etcd/codec.ts'
 import type { MethodOf } from '../../etcd/methods.ts'
 import { settleWaitMs } from '../../etcd/settle.ts'

@@ -2,7 +2,7 @@
 
 import { hexOf } from '../../base/hex.ts'
 import { type Membership, membershipToWire } from '../../cluster/membership.ts'
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import { BACKUP_CHUNK_ROWS, MAX_BACKUPS, PIN_MS, SNAPSHOT_CHUNK_BYTES } from '../../limits.ts'
 import {
   BACKUP_FORMAT,

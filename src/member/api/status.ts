@@ -2,7 +2,7 @@
 import { textOf } from '../../base/bytes.ts'
 import { assertNever } from '../../base/invariant.ts'
 import { memberAddresses } from '../../cluster/membership.ts'
-import { Code, Errors } from '../../errors.ts'
+import { Code, Errors } from '../../errors/index.ts'
 import { encode } from '../../etcd/codec.ts'
 import * as convert from '../../etcd/convert.ts'
 import { AlarmType, alarmTypeName } from '../../etcd/maintenance.ts'

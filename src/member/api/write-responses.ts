@@ -2,7 +2,7 @@
 
 import { type AuthResult, issuesToken } from '../../auth/index.ts'
 import { MEMBERS_OWNER } from '../../base/accounts.ts'
-import { Code, Errors, type EtcdError } from '../../errors.ts'
+import { Code, Errors, type EtcdError } from '../../errors/index.ts'
 import { encode } from '../../etcd/codec.ts'
 import type { Header } from '../../etcd/convert.ts'
 import * as convert from '../../etcd/convert.ts'

@@ -1,7 +1,7 @@
 /** Checks writes before they are proposed. */
 
 import { ANONYMOUS_PRINCIPAL, AuthResult, type Principal } from '../../auth/index.ts'
-import { Errors, type EtcdError } from '../../errors.ts'
+import { Errors, type EtcdError } from '../../errors/index.ts'
 import { accountOf } from '../../etcd/call-owner.ts'
 import { MAX_APPLY_LAG, MAX_SCAN_ROWS, MAX_USER_KEY_BYTES } from '../../limits.ts'
 import { type RecentEntry, resultToError, shapeOf, type WriteShape } from '../../mvcc/index.ts'

@@ -10,7 +10,7 @@ import {
   NO_CLUSTERS,
 } from '../../cluster/list.ts'
 import { listFromWire, listToWire } from '../../cluster/list-wire.ts'
-import type { EtcdError } from '../../errors.ts'
+import type { EtcdError } from '../../errors/index.ts'
 import { Result } from '../../mvcc/index.ts'
 import type { Ports } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'

@@ -11,7 +11,7 @@
  */
 import { invariant } from '../../base/invariant.ts'
 import { isDatabaseFull, isPlatformError } from '../../base/platform-errors.ts'
-import { Errors, type EtcdError } from '../../errors.ts'
+import { Errors, type EtcdError } from '../../errors/index.ts'
 import { ELECTION_TICKS, SAFE_MODE_CRASHES } from '../../limits.ts'
 import { crc32c, type Store } from '../../mvcc/index.ts'
 import type { ApplyFailure, Crashes } from '../../ports.ts'

@@ -10,7 +10,7 @@
  */
 
 import type { Membership } from '../../cluster/membership.ts'
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { MemberId } from '../../types.ts'

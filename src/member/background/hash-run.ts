@@ -1,5 +1,5 @@
 /** Computes HashKV in the background, one slice per turn with a pause after each. */
-import { Errors, EtcdError } from '../../errors.ts'
+import { Errors, EtcdError } from '../../errors/index.ts'
 import {
   HASH_PAUSE_MS,
   HASH_SLICE_ROWS,

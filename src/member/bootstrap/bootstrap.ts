@@ -6,7 +6,7 @@
  */
 
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { INTRODUCE_ATTEMPTS, INTRODUCE_RETRY_MS } from '../../limits.ts'
 import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'

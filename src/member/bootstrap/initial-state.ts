@@ -5,7 +5,7 @@
  */
 
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, EtcdError } from '../../errors/index.ts'
 import { MAX_INITIAL_MEMBERS, PIPELINE_TIMEOUT_MS } from '../../limits.ts'
 import { openStore } from '../../mvcc/index.ts'
 import type { Ports, Sql } from '../../ports.ts'

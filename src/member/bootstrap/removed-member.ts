@@ -10,7 +10,7 @@
 import type { Membership } from '../../cluster/membership.ts'
 import { memberAddresses, memberToWire } from '../../cluster/membership.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
-import { Errors, type EtcdError } from '../../errors.ts'
+import { Errors, type EtcdError } from '../../errors/index.ts'
 import { APPLY_SLICE_ROWS } from '../../limits.ts'
 import { openStore, StoreFormatError } from '../../mvcc/index.ts'
 import type { Ports } from '../../ports.ts'

@@ -4,7 +4,7 @@
  */
 import { memberAddresses, membershipFromWire } from '../../cluster/membership.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import type { Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toU64 } from '../../proto/int64.ts'

@@ -8,7 +8,8 @@
 
 import { EMPTY } from '../../base/bytes.ts'
 import { hexOf } from '../../base/hex.ts'
-import { Code, EtcdError } from '../../errors.ts'
+import { blob, firstRow, hasTable } from '../../base/sql.ts'
+import { Code, EtcdError } from '../../errors/index.ts'
 import {
   APPLY_SLICE_ROWS,
   RESTORE_ABANDONED_MS,
@@ -22,7 +23,7 @@ import {
   type SnapshotHeader,
   type Store,
 } from '../../mvcc/index.ts'
-import { blob, firstRow, hasTable, type Ports, type Sql } from '../../ports.ts'
+import type { Ports, Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { decodeMessage } from '../../proto/wire.ts'

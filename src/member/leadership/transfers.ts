@@ -1,5 +1,5 @@
 /** A caller that is waiting for leadership to move to a given member. */
-import { Errors, type EtcdError } from '../../errors.ts'
+import { Errors, type EtcdError } from '../../errors/index.ts'
 import type { ConfState, Raft } from '../../raft/index.ts'
 import { Role } from '../../raft/index.ts'
 import { type MemberId, NO_MEMBER } from '../../types.ts'

@@ -1,5 +1,5 @@
 /** Keepalive and time-to-live requests that are waiting for the leader's response. */
-import { Errors, type EtcdError } from '../../errors.ts'
+import { Errors, type EtcdError } from '../../errors/index.ts'
 import { LEASE_RETRY_TICKS } from '../../limits.ts'
 import type { LeaseId, LogIndex, Revision } from '../../types.ts'
 import { isPastDeadline } from '../turn/caller-deadline.ts'

@@ -13,7 +13,7 @@ import {
   type MemberChange,
 } from '../../cluster/change.ts'
 import type { Membership } from '../../cluster/membership.ts'
-import { Errors, type EtcdError } from '../../errors.ts'
+import { Errors, type EtcdError } from '../../errors/index.ts'
 import {
   LEARNER_READY,
   MAX_MEMBER_CHANGES,

@@ -12,7 +12,7 @@ import {
   type Labels,
   type Sample,
 } from '../../base/exposition.ts'
-import { Code } from '../../errors.ts'
+import { Code } from '../../errors/index.ts'
 import { RPCS, type Rpc } from '../../etcd/generated/rpcs.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { Role } from '../../raft/index.ts'

@@ -7,7 +7,7 @@
 
 import { hexOf } from '../../base/hex.ts'
 import { type Membership, membershipFromWire, membershipToWire } from '../../cluster/membership.ts'
-import { EtcdError } from '../../errors.ts'
+import { EtcdError } from '../../errors/index.ts'
 import {
   APPLY_SLICE_ROWS,
   PIN_MS,

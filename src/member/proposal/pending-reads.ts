@@ -4,7 +4,7 @@
  * revision waits only for that revision.
  */
 import { Pacer } from '../../base/pacer.ts'
-import { Errors, type EtcdError } from '../../errors.ts'
+import { Errors, type EtcdError } from '../../errors/index.ts'
 import { MAX_READ_ROUNDS, READ_INDEX_RETRY_TICKS } from '../../limits.ts'
 import type { Clock } from '../../ports.ts'
 import type { ReadState } from '../../raft/index.ts'

@@ -5,7 +5,7 @@
  */
 
 import type { Principal } from '../../auth/index.ts'
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import { REPROPOSE_TICKS } from '../../limits.ts'
 import type { Store } from '../../mvcc/index.ts'
 import type { Owner, Random } from '../../ports.ts'

@@ -5,7 +5,7 @@
  * The platform's limit may be lower than the quota. The turn that reaches it aborts, and the next
  * incarnation releases the reserve (storage/reserve.ts) and raises the same NOSPACE alarm.
  */
-import { Errors, type EtcdError } from '../../errors.ts'
+import { Errors, type EtcdError } from '../../errors/index.ts'
 import { AlarmType } from '../../etcd/maintenance.ts'
 import {
   DEFAULT_QUOTA_BYTES,

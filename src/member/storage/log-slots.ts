@@ -13,7 +13,8 @@
  */
 
 import { invariant } from '../../base/invariant.ts'
-import { blob, firstRow, type Sql } from '../../ports.ts'
+import { blob, firstRow } from '../../base/sql.ts'
+import type { Sql } from '../../ports.ts'
 import { following, type LogIndex, logIndex, type Term, term } from '../../types.ts'
 
 /** The number of upcoming slots whose last index is prefetched in one query. */

@@ -3,6 +3,8 @@
  * one row of the `member` table. An object without that table is uninitialized and has never voted
  * or acknowledged an entry.
  */
+
+import { blob, firstRow, hasTable } from '../../base/sql.ts'
 import {
   type MemberInfo,
   type Membership,
@@ -11,7 +13,7 @@ import {
   membershipToWire,
   memberToWire,
 } from '../../cluster/membership.ts'
-import { blob, firstRow, hasTable, type Sql } from '../../ports.ts'
+import type { Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../../proto/int64.ts'
 import type { ConfState } from '../../raft/index.ts'

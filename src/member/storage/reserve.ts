@@ -3,8 +3,10 @@
  * committed entries have to be applied, so a member needs free space in order to free space. It
  * holds that space as rows of zeros, and deletes them after the platform has rejected a write.
  */
+
+import { firstRow, hasTable } from '../../base/sql.ts'
 import { MAX_RESERVE_BYTES, RESERVE_BASE_BYTES, RESERVE_ROW_BYTES } from '../../limits.ts'
-import { firstRow, hasTable, type Sql } from '../../ports.ts'
+import type { Sql } from '../../ports.ts'
 
 /** Above RESERVE_BASE_BYTES, the reserve grows by one byte for this many bytes of data. */
 const DATA_PER_BYTE = 64

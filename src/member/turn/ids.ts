@@ -1,7 +1,7 @@
 /** Generates random IDs and validates request IDs. */
 
 import { hexOf } from '../../base/hex.ts'
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, EtcdError } from '../../errors/index.ts'
 import { requestIdOf } from '../../mvcc/model/keys.ts'
 import type { Random } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'

@@ -8,7 +8,7 @@
  * each. An account builds one large response at a time. If a job exceeds its account's share of the
  * memory budget, it drops its partial result and starts over when enough memory is available.
  */
-import { Errors, EtcdError } from '../../errors.ts'
+import { Errors, EtcdError } from '../../errors/index.ts'
 import {
   CALL_OVERHEAD_BYTES,
   MAX_RESPONSE_BYTES,

@@ -1,5 +1,5 @@
 /** Types and helpers for responding to calls. */
-import { EtcdError } from '../../errors.ts'
+import { EtcdError } from '../../errors/index.ts'
 import type { quorate } from '../../proto/generated/member.js'
 
 export type CallResponse = quorate.member.ICallResponse

@@ -1,6 +1,6 @@
 /** Closes watch sockets with an error. */
 import { closeCode, closeReason, streamError } from '../../base/status.ts'
-import type { EtcdError } from '../../errors.ts'
+import type { EtcdError } from '../../errors/index.ts'
 import type { ClientSocket, Sockets } from '../../ports.ts'
 
 /** Sends the error as a stream message and then closes the socket. */

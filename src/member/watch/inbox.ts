@@ -1,6 +1,6 @@
 /** The messages that a watch stream has received and not yet processed. */
 import { invariant } from '../../base/invariant.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import type { Encoded, WatchEncoding } from '../../etcd/watch.ts'
 import { BODY_TIMEOUT_MS, MAX_BODY_BYTES, WATCH_BACKLOG_BYTES } from '../../limits.ts'
 import { framedMessages } from '../../proto/frames.ts'

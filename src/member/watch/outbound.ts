@@ -6,7 +6,7 @@
  * and stays small otherwise. It is also limited by the memory budget.
  */
 import { concat } from '../../base/bytes.ts'
-import { Errors, type EtcdError } from '../../errors.ts'
+import { Errors, type EtcdError } from '../../errors/index.ts'
 import type { Encoded } from '../../etcd/watch.ts'
 import { WATCH_BUFFER_BYTES, WATCH_STALL_MS } from '../../limits.ts'
 import type { ClientSocket, Clock } from '../../ports.ts'

@@ -5,7 +5,7 @@
 
 import { compareBytes } from '../../base/bytes.ts'
 import { closeCode, closeReason, grpcText, streamError } from '../../base/status.ts'
-import { Errors, EtcdError } from '../../errors.ts'
+import { Errors, EtcdError } from '../../errors/index.ts'
 import {
   decodeWatchRequest,
   type Encoded,

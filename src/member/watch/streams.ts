@@ -5,7 +5,7 @@
 
 import { userOfPrincipal, userPrincipal } from '../../base/accounts.ts'
 import { isApiKey } from '../../base/api-key.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import type { Header } from '../../etcd/convert.ts'
 import { type Encoded, encodeWatchHeader, type WatchEncoding } from '../../etcd/watch.ts'
 import { WATCH_NO_LEADER_TICKS, WATCH_TURN_BYTES } from '../../limits.ts'

@@ -5,8 +5,8 @@
  * revision.
  */
 import { EMPTY } from '../../base/bytes.ts'
+import { blob } from '../../base/sql.ts'
 import { MAX_HOLD_MS } from '../../limits.ts'
-import { blob } from '../../ports.ts'
 import { lower, MAX_REVISION, type Revision, revision } from '../../types.ts'
 import {
   HISTORY_ROW_BYTES,

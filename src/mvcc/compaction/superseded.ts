@@ -1,4 +1,4 @@
-import { blob } from '../../ports.ts'
+import { blob } from '../../base/sql.ts'
 import { following, preceding, type Revision, revision } from '../../types.ts'
 import { VERSIONS_PER_ROW } from '../model/limits.ts'
 import type { VersionRef } from '../model/older-versions.ts'

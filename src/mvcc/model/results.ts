@@ -1,6 +1,6 @@
 /** Result codes of applied log entries. These numbers are stored, so never reuse one. */
 import { authResultToError } from '../../auth/index.ts'
-import { Errors, type EtcdError } from '../../errors.ts'
+import { Errors, type EtcdError } from '../../errors/index.ts'
 
 export const Result = {
   Ok: 0,

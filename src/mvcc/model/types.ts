@@ -3,7 +3,7 @@
  * src/etcd/convert.ts converts them to and from etcd's wire messages.
  */
 import type { AuthOp } from '../../auth/types.ts'
-import type { EtcdError } from '../../errors.ts'
+import type { EtcdError } from '../../errors/index.ts'
 import type { LeaseId, LogIndex, Revision } from '../../types.ts'
 import type { VersionRef } from './older-versions.ts'
 

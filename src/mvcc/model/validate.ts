@@ -4,7 +4,7 @@
  * before forwarding it.
  */
 import { isUtf8 } from '../../base/bytes.ts'
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import {
   MAX_NESTED_OPS,
   MAX_REQUEST_BYTES,

@@ -5,8 +5,8 @@
  * were still current at it are. No member can have purged those, so all members return the same.
  */
 import { EMPTY } from '../../base/bytes.ts'
+import { blob, rowCost } from '../../base/sql.ts'
 import { HISTORY_PAGE_EVENTS, HISTORY_PAGE_REVISIONS, PAGE_BYTES } from '../../limits.ts'
-import { blob, rowCost } from '../../ports.ts'
 import { following, higher, lower, type Revision, revision } from '../../types.ts'
 import { inSpan, type Span, spanOf } from '../model/keys.ts'
 import {

@@ -2,7 +2,7 @@
  * Implements etcd's HashKV (server/storage/mvcc/hash.go). The hash depends only on the history, not
  * on how far physical compaction has progressed.
  */
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import { higher, MAX_REVISION, type Revision, revision } from '../../types.ts'
 import { Superseded } from '../compaction/superseded.ts'
 import { VERSIONS_PER_ROW } from '../model/limits.ts'

@@ -9,9 +9,9 @@
  */
 import { type AuthRow, isPermanentRow, readAuthRows } from '../../auth/index.ts'
 import { compareBytes, EMPTY } from '../../base/bytes.ts'
-import { Errors } from '../../errors.ts'
+import { blob } from '../../base/sql.ts'
+import { Errors } from '../../errors/index.ts'
 import { type GrantedLease, leaseBytes, leaseIdFromBytes, listGranted } from '../../lease/index.ts'
-import { blob } from '../../ports.ts'
 import { quorate } from '../../proto/generated/storage.js'
 import { toNumber } from '../../proto/int64.ts'
 import {

@@ -1,9 +1,9 @@
 import { type AuthRow, readAuthRows } from '../../auth/index.ts'
 import { compareBytes, concat, EMPTY, equalBytes } from '../../base/bytes.ts'
 import { hexOf } from '../../base/hex.ts'
-import { Errors } from '../../errors.ts'
+import { blob } from '../../base/sql.ts'
+import { Errors } from '../../errors/index.ts'
 import { type GrantedLease, leaseBytes, leaseIdFromBytes, listLeases } from '../../lease/index.ts'
-import { blob } from '../../ports.ts'
 import { quorate } from '../../proto/generated/storage.js'
 import {
   higher,

@@ -1,5 +1,5 @@
 /** The snapshot format, shared by the sender and the receiver. */
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, EtcdError } from '../../errors/index.ts'
 import { quorate } from '../../proto/generated/storage.js'
 import { toNumber } from '../../proto/int64.ts'
 import { decodeMessage } from '../../proto/wire.ts'

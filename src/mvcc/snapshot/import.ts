@@ -5,6 +5,7 @@
 import { commitStagedAuth, dropStagedAuth, stageAuth } from '../../auth/index.ts'
 import { EMPTY, equalBytes } from '../../base/bytes.ts'
 import { hexOf } from '../../base/hex.ts'
+import { blob, firstRow } from '../../base/sql.ts'
 import {
   attach,
   detach,
@@ -14,7 +15,7 @@ import {
   listUnstaged,
   stageLease,
 } from '../../lease/index.ts'
-import { blob, firstRow, type SqlValue } from '../../ports.ts'
+import type { SqlValue } from '../../ports.ts'
 import { quorate } from '../../proto/generated/storage.js'
 import { toNumber } from '../../proto/int64.ts'
 import { higher, logIndex, MAX_REVISION, NO_LEASE, revision } from '../../types.ts'

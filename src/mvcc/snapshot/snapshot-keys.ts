@@ -4,8 +4,9 @@
  * different page.
  */
 import { EMPTY } from '../../base/bytes.ts'
+import { blob, readKeyRows, rowLimitAfter, SHORT_KEY } from '../../base/sql.ts'
 import { attach } from '../../lease/index.ts'
-import { blob, readKeyRows, rowLimitAfter, SHORT_KEY, type Sql } from '../../ports.ts'
+import type { Sql } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/storage.js'
 import { toNumber } from '../../proto/int64.ts'
 import { NO_LEASE } from '../../types.ts'

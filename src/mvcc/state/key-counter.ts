@@ -1,5 +1,5 @@
 import { successor } from '../../base/bytes.ts'
-import { blob, firstRow, rowCost, rowLimitAfter } from '../../ports.ts'
+import { blob, firstRow, rowCost, rowLimitAfter } from '../../base/sql.ts'
 import type { Span } from '../model/keys.ts'
 import { type Budget, NewestScan, rowLimit, type ScanSource, SEEN } from '../tables/scan.ts'
 import type { ReadPoint } from '../tables/versions.ts'

@@ -1,4 +1,5 @@
-import { blob, type Sql } from '../../ports.ts'
+import { blob } from '../../base/sql.ts'
+import type { Sql } from '../../ports.ts'
 import type { LogIndex, RequestId } from '../../types.ts'
 import { requestIdOf } from '../model/keys.ts'
 import { REQUEST_ENTRY_BYTES } from '../model/limits.ts'

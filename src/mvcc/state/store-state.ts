@@ -1,5 +1,5 @@
 import { Auth } from '../../auth/index.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import type { GrantedLease } from '../../lease/index.ts'
 import type { Sql } from '../../ports.ts'
 import {

@@ -2,7 +2,8 @@
  * The store's spare set of tables. Both sets use the same SQL statements, and only the table names
  * are rewritten.
  */
-import { hasTable, type RowCount, type Sql, type SqlValue } from '../../ports.ts'
+import { hasTable } from '../../base/sql.ts'
+import type { RowCount, Sql, SqlValue } from '../../ports.ts'
 import { STORE_TABLES } from '../tables/schema.ts'
 
 const SPARE = '_spare'

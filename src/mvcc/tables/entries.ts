@@ -3,7 +3,8 @@
  * retries.
  */
 import { bytesOfHex } from '../../base/hex.ts'
-import { blob, type SqlValue } from '../../ports.ts'
+import { blob } from '../../base/sql.ts'
+import type { SqlValue } from '../../ports.ts'
 import { quorate } from '../../proto/generated/storage.js'
 import { toNumber } from '../../proto/int64.ts'
 import {

@@ -4,7 +4,8 @@
  */
 import { EMPTY } from '../../base/bytes.ts'
 import { failInvariant } from '../../base/invariant.ts'
-import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
+import { blob, firstRow } from '../../base/sql.ts'
+import type { Sql, SqlValue } from '../../ports.ts'
 import { type LogIndex, logIndex, MAX_REVISION, type Revision, revision } from '../../types.ts'
 import { HISTORY_ROW_BYTES } from '../model/limits.ts'
 import { findRecord, type StoredVersion } from './record.ts'

@@ -1,4 +1,4 @@
-import { blob } from '../../ports.ts'
+import { blob } from '../../base/sql.ts'
 import { preceding, type Revision, revision } from '../../types.ts'
 import { BEFORE_ALL, LAST_PART, nextRow, type RowKey } from './history-table.ts'
 import { decodeRecords, type StoredVersion } from './record.ts'

@@ -5,7 +5,8 @@
  * writes a row in 2 µs.
  */
 import { EMPTY } from '../../base/bytes.ts'
-import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
+import { blob, firstRow } from '../../base/sql.ts'
+import type { Sql, SqlValue } from '../../ports.ts'
 import { NO_LEASE, revision } from '../../types.ts'
 import { NO_OLDER } from '../model/older-versions.ts'
 import { type NewestVersion, writeNewest } from './key-table.ts'

@@ -4,8 +4,9 @@
  * reads one row per key.
  */
 import { EMPTY } from '../../base/bytes.ts'
+import { blob, firstRow } from '../../base/sql.ts'
 import { leaseBytes, leaseColumn, leaseIdFromBytes } from '../../lease/index.ts'
-import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
+import type { Sql, SqlValue } from '../../ports.ts'
 import { NO_LEASE, type Revision, revision } from '../../types.ts'
 import { INLINE_VALUE_BYTES } from '../model/limits.ts'
 import { NO_OLDER, type OlderVersions } from '../model/older-versions.ts'

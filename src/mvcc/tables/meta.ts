@@ -3,7 +3,8 @@
  * incoming snapshot.
  */
 
-import { blob, firstRow, type Sql } from '../../ports.ts'
+import { blob, firstRow } from '../../base/sql.ts'
+import type { Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/storage.js'
 import { toNumber } from '../../proto/int64.ts'
 import { type LogIndex, logIndex, type Revision, revision } from '../../types.ts'

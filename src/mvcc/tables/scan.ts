@@ -1,5 +1,4 @@
 import { EMPTY, successor } from '../../base/bytes.ts'
-import { LONG_KEY_BYTES } from '../../limits.ts'
 import {
   blob,
   firstRow,
@@ -8,9 +7,9 @@ import {
   rowCost,
   rowLimitAfter,
   SHORT_KEY,
-  type Sql,
-  type SqlValue,
-} from '../../ports.ts'
+} from '../../base/sql.ts'
+import { LONG_KEY_BYTES } from '../../limits.ts'
+import type { Sql, SqlValue } from '../../ports.ts'
 import type { Span } from '../model/keys.ts'
 import {
   SCAN_FIRST_ROWS,

@@ -3,8 +3,9 @@
  * each index entry counts as an extra row.
  */
 import { AUTH_TABLES } from '../../auth/index.ts'
+import { hasTable } from '../../base/sql.ts'
 import { LEASE_TABLES } from '../../lease/index.ts'
-import { hasTable, type Sql } from '../../ports.ts'
+import type { Sql } from '../../ports.ts'
 import { HISTORY_TABLE } from './history-table.ts'
 import { KEY_TABLE } from './key-table.ts'
 import { readFormat, writeFormat } from './meta.ts'

@@ -1,6 +1,7 @@
 import { EMPTY } from '../../base/bytes.ts'
 import { failInvariant } from '../../base/invariant.ts'
-import { firstRow, type Sql } from '../../ports.ts'
+import { firstRow } from '../../base/sql.ts'
+import type { Sql } from '../../ports.ts'
 import {
   following,
   type LogIndex,

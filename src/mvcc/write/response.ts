@@ -4,7 +4,7 @@
  * history at the exact point where the operation ran.
  */
 import { issuesToken } from '../../auth/index.ts'
-import { Errors, EtcdError } from '../../errors.ts'
+import { Errors, EtcdError } from '../../errors/index.ts'
 import { lower, preceding, type Revision, revision } from '../../types.ts'
 import { spanOf } from '../model/keys.ts'
 import { QUERY_ROWS } from '../model/limits.ts'

@@ -10,8 +10,8 @@
  * The result of the last rollout is left as it is.
  */
 import { EMPTY, equalBytes } from '../../base/bytes.ts'
+import { rowCost } from '../../base/sql.ts'
 import { MAX_ROLLBACK_BYTES, MAX_ROLLBACK_KEYS } from '../../limits.ts'
-import { rowCost } from '../../ports.ts'
 import { NO_LEASE, type Revision, revision } from '../../types.ts'
 import { rolloutKeyName, spanOf } from '../model/keys.ts'
 import { SCAN_PAGE_ROWS, VERSIONS_PER_ROW } from '../model/limits.ts'

@@ -2,7 +2,7 @@
  * Splits an unbounded stream of chunks, such as a request body or WebSocket messages, into JSON
  * documents.
  */
-import type { EtcdError } from '../../errors.ts'
+import type { EtcdError } from '../../errors/index.ts'
 import { isSpace } from './syntax.ts'
 
 const BUFFER_SLACK_BYTES = 1024

@@ -3,7 +3,7 @@
  * formed. That holds for JSON requests, because the edge encodes them itself. This check provides
  * the same guarantee for requests that arrive as protobuf.
  */
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, EtcdError } from '../../errors/index.ts'
 import { MAX_JSON_DEPTH } from '../../limits.ts'
 import { BYTES, malformed, WireReader } from '../wire.ts'
 import { Kind, type MessageName, type MessageSchema, message } from './schema.ts'

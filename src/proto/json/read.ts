@@ -6,7 +6,7 @@
  * URL-safe base64, and `null` for an unset field. It rejects duplicate fields, a second member of a
  * oneof, and invalid UTF-8.
  */
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { Cursor, END, Fault, type HintSink, ILL_FORMED, lossy } from './cursor.ts'
 import { out, readMessage } from './message-reader.ts'
 import { type MessageName, message } from './schema.ts'

@@ -4,7 +4,7 @@
  * messages.
  */
 import { concat } from '../../base/bytes.ts'
-import { EtcdError } from '../../errors.ts'
+import { EtcdError } from '../../errors/index.ts'
 import { JsonSplitter } from './documents.ts'
 import { type MessageName, readJSON } from './protojson.ts'
 

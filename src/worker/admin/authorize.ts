@@ -8,7 +8,7 @@
 import { ADMIN_OWNER } from '../../base/accounts.ts'
 import { textOf } from '../../base/bytes.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, EtcdError } from '../../errors/index.ts'
 import type { CallOptions } from '../context/context.ts'
 import { Method, type OriginalCaller } from '../context/contract.ts'
 import { isCrossOrigin } from '../http/gate.ts'

@@ -5,7 +5,7 @@
 
 import { DEFAULT_CLUSTER, splitCommaList } from '../../cluster/names.ts'
 import { isolateMemory, type MemoryEnv } from '../../durable/memory.ts'
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, EtcdError } from '../../errors/index.ts'
 import {
   ADMIN_BACKUP_INTERVAL_MS,
   ADMIN_BACKUP_MIN_AGE_MS,

@@ -1,5 +1,5 @@
 /** Backup storage: an R2 bucket, or locally a directory behind workerd's disk service. */
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, EtcdError } from '../../errors/index.ts'
 import { pause } from '../transport/pause.ts'
 
 export interface BucketEnv {

@@ -13,7 +13,7 @@ import {
   placementWarnings,
   storedJurisdiction,
 } from '../../cluster/regions.ts'
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, EtcdError } from '../../errors/index.ts'
 import { MAX_INITIAL_MEMBERS } from '../../limits.ts'
 
 /** The placement requested for a new cluster. Null selects the configured value. */

@@ -6,7 +6,7 @@
 
 import { decodeList } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, EtcdError } from '../../errors/index.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { type MemberClient, Method } from '../context/contract.ts'
 import type { RequestContext } from '../http/request-context.ts'

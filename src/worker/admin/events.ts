@@ -4,7 +4,7 @@
  */
 
 import { EMPTY } from '../../base/bytes.ts'
-import { EtcdError } from '../../errors.ts'
+import { EtcdError } from '../../errors/index.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { Method } from '../context/contract.ts'

@@ -3,7 +3,7 @@
  * each check by name.
  */
 
-import { Code, type EtcdError } from '../../errors.ts'
+import { Code, type EtcdError } from '../../errors/index.ts'
 import { alarmTypeName } from '../../etcd/maintenance.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'

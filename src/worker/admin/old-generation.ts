@@ -2,7 +2,7 @@
 import { type ClusterList, type ClusterRecord, NO_CLUSTERS } from '../../cluster/list.ts'
 import { listFromWire } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER, objectName, objectPrefix } from '../../cluster/names.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { MAX_CLUSTERS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'

@@ -1,6 +1,6 @@
 /** Streams progress reports during a long-running request. */
 import { streamError } from '../../base/status.ts'
-import { EtcdError } from '../../errors.ts'
+import { EtcdError } from '../../errors/index.ts'
 import { streamResponse } from '../http/response.ts'
 import { abortedResponseError } from '../service/truncation.ts'
 

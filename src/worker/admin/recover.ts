@@ -5,7 +5,7 @@
  * the caller must be root if auth is enabled.
  */
 
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { Method } from '../context/contract.ts'
 import { readBody } from '../http/body.ts'

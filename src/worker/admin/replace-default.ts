@@ -7,7 +7,7 @@
  * idempotent, and the winner retires the generations of all other attempts.
  */
 import type { ClusterRecord } from '../../cluster/list.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { Method } from '../context/contract.ts'
 import type { RequestContext } from '../http/request-context.ts'

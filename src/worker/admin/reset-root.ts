@@ -3,7 +3,7 @@
  * cluster's root user, and ends that user's tokens, API keys and streams.
  */
 import { EMPTY } from '../../base/bytes.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'

@@ -4,7 +4,7 @@
  */
 
 import { EMPTY } from '../../base/bytes.ts'
-import { Code } from '../../errors.ts'
+import { Code } from '../../errors/index.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { Method } from '../context/contract.ts'
 import { readBody } from '../http/body.ts'

@@ -17,7 +17,7 @@ import { EMPTY, equalBytes } from '../../base/bytes.ts'
 import { FormatError, type ReadAt, Reader, SIGNATURE_BYTES } from '../../bbolt/index.ts'
 import type { ClusterRecord } from '../../cluster/list.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import {
   RESTORE_BLOCK_BYTES,
   RESTORE_CHUNK_BYTES,

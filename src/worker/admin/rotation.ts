@@ -2,7 +2,7 @@
  * Ends the admin requests that outlive a rotation of the root password. A request keeps the secret
  * that it started with, so it cannot notice the change itself. See docs/internals/auth.md.
  */
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, EtcdError } from '../../errors/index.ts'
 import { ROOT_LOGIN_AGE_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { EdgePorts } from '../context/context.ts'

@@ -1,6 +1,6 @@
 /** `GET …/snapshot`: downloads a snapshot in the format of `etcdctl snapshot save`. */
 
-import { EtcdError } from '../../errors.ts'
+import { EtcdError } from '../../errors/index.ts'
 import { AS_ADMIN } from '../context/context.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'

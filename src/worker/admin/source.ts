@@ -5,7 +5,7 @@
 
 import { concat, equalBytes } from '../../base/bytes.ts'
 import { isDatabase, type ReadAt } from '../../bbolt/index.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { RESTORE_BLOCK_BYTES, RESTORE_CACHE_BLOCKS } from '../../limits.ts'
 import { Sha256 } from '../service/sha256.ts'
 

@@ -6,7 +6,7 @@
 
 import { compareBytes } from '../../base/bytes.ts'
 import { invariant } from '../../base/invariant.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { decode, encode } from '../../etcd/codec.ts'
 import { decodeHistory, decodeRollback } from '../../etcd/history.ts'
 import { hasFlag } from '../../etcd/methods.ts'

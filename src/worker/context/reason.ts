@@ -1,5 +1,5 @@
 /** Errors in a member's response. */
-import { Code, EtcdError, parseReason, type Reason } from '../../errors.ts'
+import { Code, EtcdError, parseReason, type Reason } from '../../errors/index.ts'
 import type { CallResponse } from './contract.ts'
 
 /** Returns the reason of a member's error, or null if the response has none. */

@@ -1,7 +1,7 @@
 /** Reads the requests of a stream from an HTTP body that may never end. */
 
 import { EMPTY } from '../../base/bytes.ts'
-import { Errors, EtcdError } from '../../errors.ts'
+import { Errors, EtcdError } from '../../errors/index.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'
 import { MAX_JSON_BYTES } from '../../limits.ts'

@@ -1,7 +1,7 @@
 /** Serves streaming RPCs over WebSocket: `/v3/watch` and `/v3/lease/keepalive`. */
 
 import { closeCode, closeReason, streamError } from '../../base/status.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { callOwner } from '../../etcd/call-owner.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'

@@ -2,7 +2,7 @@
 
 import { UNVERIFIED_POOL } from '../../base/accounts.ts'
 import { EMPTY } from '../../base/bytes.ts'
-import { Errors, EtcdError } from '../../errors.ts'
+import { Errors, EtcdError } from '../../errors/index.ts'
 import { BODY_TIMEOUT_MS, MAX_JSON_BYTES } from '../../limits.ts'
 import type { RequestContext } from './request-context.ts'
 

@@ -9,7 +9,7 @@
  * other headers must also confirm that the request is local.
  */
 
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, EtcdError } from '../../errors/index.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
 import { hasRootPassword } from '../identity/access-mode.ts'
 import { classifySender, type IncomingRequest } from './dns-rebinding.ts'

@@ -1,6 +1,6 @@
 /** Parses a call's headers: its timeout, token, minimum revision and idempotency key. */
 
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { MAX_STREAM_TIMEOUT_MS, MAX_TOKEN_CHARS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import type { CallOptions } from '../context/context.ts'
 import { DEFAULT_OPTIONS } from '../context/context.ts'

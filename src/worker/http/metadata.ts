@@ -3,7 +3,7 @@
  * mux.go), for the headers that Quorate reads. `Grpc-Metadata-X` becomes X, `Authorization` is
  * kept, and standard HTTP headers get a prefix that the server ignores.
  */
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, EtcdError } from '../../errors/index.ts'
 import { firstHeaderValue, type HeaderLookup, type RequestHeaders } from './request-headers.ts'
 
 /**

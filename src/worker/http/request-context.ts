@@ -1,6 +1,6 @@
 /** Builds the call context of an HTTP request. */
 
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'
 import type { Owner } from '../../ports.ts'
 import type { CallContext, CallOptions, RequestScope } from '../context/context.ts'

@@ -1,7 +1,7 @@
 /** Builds all of the edge's HTTP responses, with etcd's headers, status codes and error bodies. */
 
 import { httpStatus, streamError } from '../../base/status.ts'
-import { Code, Errors, type EtcdError, isLoadShedding, UnknownOutcome } from '../../errors.ts'
+import { Code, Errors, type EtcdError, isLoadShedding, UnknownOutcome } from '../../errors/index.ts'
 import { RETRY_AFTER_MS } from '../../limits.ts'
 import { socketToken } from './headers.ts'
 import type { HeaderLookup } from './request-headers.ts'

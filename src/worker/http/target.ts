@@ -1,6 +1,6 @@
 /** Extracts the cluster, the member and the API path from a URL. The rest is not forwarded. */
 import { DEFAULT_CLUSTER, isName } from '../../cluster/names.ts'
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, EtcdError } from '../../errors/index.ts'
 import type { Target } from '../context/contract.ts'
 
 const NEAREST: Target = { cluster: DEFAULT_CLUSTER, member: null }

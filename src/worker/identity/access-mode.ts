@@ -1,5 +1,5 @@
 /** Whether a deployment is open or requires authentication. */
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, EtcdError } from '../../errors/index.ts'
 import { MIN_ROOT_PASSWORD_CHARS } from '../../limits.ts'
 
 export interface GateEnv {

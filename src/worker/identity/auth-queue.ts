@@ -4,7 +4,7 @@
  * wait here instead of failing. This keeps a burst of valid credentials from being treated as
  * guessing.
  */
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import { AUTH_WAIT_MS, MAX_AUTH_WAITERS } from '../../limits.ts'
 
 /** Waiters poll, because a promise cannot safely be resolved by another request. */

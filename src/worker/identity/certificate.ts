@@ -7,7 +7,7 @@
  * it for HTTP too.
  */
 import { jwtVerify } from 'jose'
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, EtcdError } from '../../errors/index.ts'
 import { MIN_SECRET_CHARS } from '../../limits.ts'
 
 export interface CertificateEnv {

@@ -3,7 +3,7 @@
 import { base64, bytesOfBase64 } from '../../base/base64.ts'
 import { hexOf } from '../../base/hex.ts'
 import { NetworkRateLimiter } from '../../base/rate-limiter.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { decode, encode } from '../../etcd/codec.ts'
 import { checkProposalSize } from '../../etcd/rpcs.ts'
 import {

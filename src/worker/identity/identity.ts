@@ -2,7 +2,7 @@
 
 import { formatApiKey, parseApiKey } from '../../base/api-key.ts'
 import { hexOf } from '../../base/hex.ts'
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import { MAX_TOKEN_CHARS, MAX_USER_NAME_BYTES } from '../../limits.ts'
 import { authRevision } from '../../types.ts'
 import type { CallerIdentity, CallOptions, RequestScope } from '../context/context.ts'

@@ -9,7 +9,7 @@
  */
 import { exportJWK, importJWK, importPKCS8, importSPKI, jwtVerify, SignJWT } from 'jose'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, EtcdError } from '../../errors/index.ts'
 import { MIN_SECRET_CHARS } from '../../limits.ts'
 import { type AuthRevision, authRevision } from '../../types.ts'
 

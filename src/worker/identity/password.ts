@@ -7,7 +7,7 @@
 import bcrypt from 'bcryptjs'
 import { base64, bytesOfBase64 } from '../../base/base64.ts'
 import { EMPTY } from '../../base/bytes.ts'
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import { MAX_BCRYPT_COST, MAX_PASSWORD_BYTES } from '../../limits.ts'
 
 export interface PasswordEnv {

@@ -7,7 +7,7 @@
 
 import { isApiKey } from '../../base/api-key.ts'
 import { NetworkRateLimiter } from '../../base/rate-limiter.ts'
-import { Code, Errors, type Reason } from '../../errors.ts'
+import { Code, Errors, type Reason } from '../../errors/index.ts'
 import { decode } from '../../etcd/codec.ts'
 import {
   INVALID_API_KEY_MS,

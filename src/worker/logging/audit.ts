@@ -7,7 +7,7 @@
 
 import { isApiKey } from '../../base/api-key.ts'
 import { NetworkRateLimiter } from '../../base/rate-limiter.ts'
-import { Code, EtcdError, UnknownOutcome } from '../../errors.ts'
+import { Code, EtcdError, UnknownOutcome } from '../../errors/index.ts'
 import type { AuditFields } from '../../etcd/audit-fields.ts'
 import { methodSpec } from '../../etcd/methods.ts'
 import {

@@ -2,7 +2,7 @@
  * The edge's structured log: one JSON object per line, which Workers observability indexes. Lines
  * never contain secrets.
  */
-import { Errors, EtcdError } from '../../errors.ts'
+import { Errors, EtcdError } from '../../errors/index.ts'
 import type { Trace } from '../context/trace.ts'
 
 /** The levels that `console` has a method for. */

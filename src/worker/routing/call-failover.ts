@@ -3,7 +3,7 @@
  * marked as a retry, so it is applied at most once.
  */
 import { isApiKey } from '../../base/api-key.ts'
-import { Code, Errors, errorFields } from '../../errors.ts'
+import { Code, Errors, errorFields } from '../../errors/index.ts'
 import {
   HEDGE_AFTER_MS,
   HEDGE_LINEARIZABLE_AFTER_MS,

@@ -6,7 +6,7 @@
 import { noSuchCluster } from '../../cluster/list.ts'
 import { decodeList } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
-import { type Code, Errors, EtcdError } from '../../errors.ts'
+import { type Code, Errors, EtcdError } from '../../errors/index.ts'
 import { hasFlag } from '../../etcd/methods.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'

@@ -2,7 +2,7 @@
 import type { ClusterRecord } from '../../cluster/list.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { jurisdictionError } from '../../cluster/regions.ts'
-import { Code, EtcdError, errorFields } from '../../errors.ts'
+import { Code, EtcdError, errorFields } from '../../errors/index.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64 } from '../../proto/int64.ts'

@@ -3,7 +3,7 @@
  * cluster may have been deleted and created again, or replaced by a restore.
  */
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
-import { Code, Errors, EtcdError, isLoadShedding } from '../../errors.ts'
+import { Code, Errors, EtcdError, isLoadShedding } from '../../errors/index.ts'
 import { reasonOf } from '../context/reason.ts'
 import type { Call, CallResponse } from '../transport/call-batcher.ts'
 import type { RoutingScope } from './caller.ts'

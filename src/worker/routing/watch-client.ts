@@ -6,7 +6,7 @@
 import { isOverloaded } from '../../base/platform-errors.ts'
 import { EDGE_ORIGIN } from '../../cluster/names.ts'
 import { memberStub, unusableJurisdiction } from '../../durable/stub.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { WATCH_OPEN_MS } from '../../limits.ts'
 import {
   type CallResponse,

@@ -9,7 +9,7 @@ import {
   userOwner,
 } from '../../base/accounts.ts'
 import { isApiKey } from '../../base/api-key.ts'
-import { Code, Errors } from '../../errors.ts'
+import { Code, Errors } from '../../errors/index.ts'
 import { decodeCachedCopy } from '../../etcd/cache.ts'
 import { decode, encode } from '../../etcd/codec.ts'
 import { checkRange } from '../../etcd/rpcs.ts'

@@ -2,7 +2,7 @@
 import { formatApiKey, isApiKeyName, parseApiKey } from '../../base/api-key.ts'
 import { EMPTY } from '../../base/bytes.ts'
 import { failInvariant } from '../../base/invariant.ts'
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import { decode, encode, type Messages } from '../../etcd/codec.ts'
 import { checkProposalSize } from '../../etcd/rpcs.ts'
 import { quorate } from '../../proto/generated/member.js'

@@ -3,7 +3,7 @@
 import { base64 } from '../../base/base64.ts'
 import { EMPTY, equalBytes } from '../../base/bytes.ts'
 import { LoginRateLimiter } from '../../base/rate-limiter.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { decode, encode } from '../../etcd/codec.ts'
 import {
   AUTH_WAIT_MS,

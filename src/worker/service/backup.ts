@@ -10,7 +10,7 @@ import { type ClusterState, FillPass, putKeys, putSizes } from '../../backup/ind
 import { EMPTY } from '../../base/bytes.ts'
 import { BBOLT_PAGE_BYTES, layout, Writer } from '../../bbolt/index.ts'
 import { membershipFromWire } from '../../cluster/membership.ts'
-import { EtcdError, type Reason } from '../../errors.ts'
+import { EtcdError, type Reason } from '../../errors/index.ts'
 import { BACKUP_MEMORY_BYTES, LONG_RESPONSE_MS, PAGE_HOLD_MS } from '../../limits.ts'
 import { BACKUP_FORMAT } from '../../mvcc/index.ts'
 import { quorate } from '../../proto/generated/member.js'

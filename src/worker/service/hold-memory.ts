@@ -1,4 +1,4 @@
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import { RESERVATION_TOUCH_MS, RESPONSE_WAIT_MS } from '../../limits.ts'
 import type { Account } from './long-response.ts'
 

@@ -1,5 +1,5 @@
 /** The LeaseKeepAlive stream, for every transport. */
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { KEEPALIVE_BATCH, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { Method } from '../context/contract.ts'

@@ -4,7 +4,7 @@
  */
 import { EMPTY } from '../../base/bytes.ts'
 import { STALLED_MS } from '../../base/memory-budget.ts'
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import {
   LONG_RESPONSE_CHUNK_BYTES,
   LONG_RESPONSE_MS,

@@ -1,7 +1,7 @@
 /** Calls from the service layer to a cluster's members. */
 
 import { EMPTY } from '../../base/bytes.ts'
-import { Code, Errors, EtcdError, unknownOutcome } from '../../errors.ts'
+import { Code, Errors, EtcdError, unknownOutcome } from '../../errors/index.ts'
 import type { CallContext, CallOptions } from '../context/context.ts'
 import type { CallResponse, ClientCall, MemberClient } from '../context/contract.ts'
 import { Method } from '../context/contract.ts'

@@ -1,6 +1,6 @@
 /** Turns messages that arrive as events into a MessageStream. */
 
-import { Errors, type EtcdError } from '../../errors.ts'
+import { Errors, type EtcdError } from '../../errors/index.ts'
 import { STREAM_BATCH_BYTES } from '../../limits.ts'
 import type { Memory, Owner, Reservation } from '../../ports.ts'
 import type { RequestScope } from '../context/context.ts'

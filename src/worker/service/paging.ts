@@ -1,7 +1,7 @@
 /** Responses that are too large to send at once. They are fetched and sent page by page. */
 
 import { EMPTY } from '../../base/bytes.ts'
-import { Code, Errors, EtcdError, type Reason, unknownOutcome } from '../../errors.ts'
+import { Code, Errors, EtcdError, type Reason, unknownOutcome } from '../../errors/index.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import {
   LONG_RESPONSE_FROM_BYTES,

@@ -1,5 +1,5 @@
 /** The response types that the service layer returns to an adapter. */
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import type { RunningCall } from './running-call.ts'
 
 /** The result of a handler with one response. */

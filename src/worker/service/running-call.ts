@@ -1,6 +1,6 @@
 /** The lifetime of a call that the edge implements itself, such as a stream or a lock. */
 
-import { Errors, EtcdError } from '../../errors.ts'
+import { Errors, EtcdError } from '../../errors/index.ts'
 import { RESERVATION_TOUCH_MS, RUNNING_CALL_BYTES } from '../../limits.ts'
 import type { Reservation } from '../../ports.ts'
 import type { CallContext } from '../context/context.ts'

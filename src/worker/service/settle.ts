@@ -1,6 +1,6 @@
 /** The RPCs that wait for every member of a cluster. See docs/internals/settle.md. */
 
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { decode, encode, type Messages } from '../../etcd/codec.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'
 import { decodeSetCacheLifetime, missingMemberWaitMs, settleWaitMs } from '../../etcd/settle.ts'

@@ -1,7 +1,7 @@
 /** The Watch RPC. The watches themselves live in a member (member/watch/stream.ts). */
 
 import { concat } from '../../base/bytes.ts'
-import { Errors, EtcdError } from '../../errors.ts'
+import { Errors, EtcdError } from '../../errors/index.ts'
 import type { WatchEncoding } from '../../etcd/watch.ts'
 import { WATCH_ACK_BYTES, WATCH_REQUEST_BYTES } from '../../limits.ts'
 import { frame, unframe } from '../../proto/frames.ts'

@@ -1,7 +1,7 @@
 /** Handles protobuf requests and call options for both sessions and bindings. */
 
 import { EMPTY } from '../../base/bytes.ts'
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, EtcdError } from '../../errors/index.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { checkMessageSize } from '../../etcd/rpcs.ts'
 import { MAX_STREAM_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'

@@ -1,6 +1,6 @@
 /** Passes one call of a session to the service layer, and sends the result. */
 
-import { Code, Errors, EtcdError, unknownOutcome } from '../../errors.ts'
+import { Code, Errors, EtcdError, unknownOutcome } from '../../errors/index.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import type { CallContext } from '../context/context.ts'
 import { JSON_ENCODING } from '../gateway/json.ts'

@@ -1,7 +1,7 @@
 /** One call of a session, from its first request to its last response. */
 
 import { EMPTY } from '../../base/bytes.ts'
-import { Code, type EtcdError, UnknownOutcome } from '../../errors.ts'
+import { Code, type EtcdError, UnknownOutcome } from '../../errors/index.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { SESSION_CHUNK_BYTES } from '../../limits.ts'
 import { requestFromJSON } from '../../proto/json/protojson.ts'

@@ -7,7 +7,7 @@
 
 import { UNVERIFIED_POOL } from '../../base/accounts.ts'
 import { httpStatus } from '../../base/status.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { callOwner } from '../../etcd/call-owner.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'

@@ -3,7 +3,7 @@
  * agreed to accept (durable/call-server.ts). The edge reserves its size, then fetches it with NEXT.
  */
 import { isOverloaded } from '../../base/platform-errors.ts'
-import { Errors } from '../../errors.ts'
+import { Errors } from '../../errors/index.ts'
 import {
   CALL_OVERHEAD_BYTES,
   RESPONSE_COPIES,

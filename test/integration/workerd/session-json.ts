@@ -1,7 +1,7 @@
 /** Makes calls of the JSON API over a session: takes a path and JSON, and returns JSON. */
 
 import { httpStatus, streamError } from '../../../src/base/status.ts'
-import { type Code, EtcdError } from '../../../src/errors.ts'
+import { type Code, EtcdError } from '../../../src/errors/index.ts'
 import type { Rpc } from '../../../src/etcd/generated/rpcs.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { requestFromJSON, writeJSON } from '../../../src/proto/json/protojson.ts'

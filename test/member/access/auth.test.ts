@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { ANONYMOUS_PRINCIPAL, AuthResult, INTERNAL_PRINCIPAL } from '../../../src/auth/index.ts'
 import { readAuthRows } from '../../../src/auth/rows.ts'
-import { Code } from '../../../src/errors.ts'
+import { Code } from '../../../src/errors/index.ts'
 import {
   AUTH_ROW_BYTES,
   MAX_TOKENS,

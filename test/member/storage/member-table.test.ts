@@ -1,6 +1,7 @@
 /** Rows of the `member` table written by earlier versions must round-trip byte for byte. */
 import { expect, test } from 'vitest'
 import { bytesOfHex, hexOf } from '../../../src/base/hex.ts'
+import { blob, firstRow } from '../../../src/base/sql.ts'
 import {
   loadCompactionState,
   loadCorruptionState,
@@ -11,7 +12,6 @@ import {
   saveCorruptionState,
   saveLeaseSleepMarker,
 } from '../../../src/member/storage/member-table.ts'
-import { blob, firstRow } from '../../../src/ports.ts'
 import { revision, term } from '../../../src/types.ts'
 import { NodeSql } from '../../harness/node-sql.ts'
 

@@ -1,5 +1,5 @@
 /** A model of the active alarms and the requests that they block, as in etcd's appliers. */
-import { Errors } from '../../../src/errors.ts'
+import { Errors } from '../../../src/errors/index.ts'
 import { AlarmAction, AlarmType } from '../../../src/etcd/maintenance.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 import type { KvOp, ModelOp } from '../model.ts'

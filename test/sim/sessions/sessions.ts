@@ -4,7 +4,7 @@
  * sends writes on two sessions at once. Clients retry with the same request ID, and the usual
  * checkers verify their history.
  */
-import { Code } from '../../../src/errors.ts'
+import { Code } from '../../../src/errors/index.ts'
 import { RPCS, type Rpc } from '../../../src/etcd/generated/rpcs.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { violated } from '../../harness/faults.ts'

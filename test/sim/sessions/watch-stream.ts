@@ -2,7 +2,7 @@
  * A watch stream inside a session. It has the same interface as a protobuf watch socket that
  * connects directly to a member.
  */
-import { Code } from '../../../src/errors.ts'
+import { Code } from '../../../src/errors/index.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { frame, unframe } from '../../../src/proto/frames.ts'
 import { violated } from '../../harness/faults.ts'

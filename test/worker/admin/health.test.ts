@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Code } from '../../../src/errors.ts'
+import { Code } from '../../../src/errors/index.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { type ClientCall, Method } from '../../../src/worker/context/contract.ts'
 import { edge } from '../fake.ts'

@@ -1,7 +1,7 @@
 /** `POST /members/<member>/restart`, with real members. */
 import '../../harness/digest.ts'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { Code } from '../../../src/errors.ts'
+import { Code } from '../../../src/errors/index.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { callViaBinding } from '../../../src/worker/binding/binding.ts'
 import { Method } from '../../../src/worker/context/contract.ts'

@@ -3,7 +3,7 @@
  * any step.
  */
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { Errors } from '../../../src/errors.ts'
+import { Errors } from '../../../src/errors/index.ts'
 import { withProgress } from '../../../src/worker/admin/progress.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
 import '../../harness/digest.ts'

@@ -1,6 +1,6 @@
 /** Invalid binding props or `createQuorate` options must never widen access. */
 import { expect, test, vi } from 'vitest'
-import { Code } from '../../../src/errors.ts'
+import { Code } from '../../../src/errors/index.ts'
 import { callViaBinding } from '../../../src/worker/binding/binding.ts'
 import { createQuorate } from '../../../src/worker/embedded.ts'
 

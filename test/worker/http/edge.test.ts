@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { Code, Errors } from '../../../src/errors.ts'
+import { Code, Errors } from '../../../src/errors/index.ts'
 import * as convert from '../../../src/etcd/convert.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import {

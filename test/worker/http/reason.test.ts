@@ -1,6 +1,6 @@
 /** The edge identifies a member's error by its reason, never by its text. */
 import { expect, test } from 'vitest'
-import { Code, Errors } from '../../../src/errors.ts'
+import { Code, Errors } from '../../../src/errors/index.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { errorFromResponse } from '../../../src/worker/context/reason.ts'
 

@@ -1,6 +1,6 @@
 /** Bursts of valid credentials wait for each other; bursts of guesses are still limited. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { Code } from '../../../src/errors.ts'
+import { Code } from '../../../src/errors/index.ts'
 import {
   AUTH_WAIT_MS,
   MAX_AUTH_WAITERS,

@@ -1,7 +1,7 @@
 /** Guesses from many addresses are bounded, and do not block a login from a new address. */
 // @module-tag slow
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { Errors } from '../../../src/errors.ts'
+import { Errors } from '../../../src/errors/index.ts'
 import { TOTAL_LOGIN_BURST, USER_LOGIN_BURST } from '../../../src/limits.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'

@@ -2,7 +2,7 @@
 import { expect, test, vi } from 'vitest'
 import { quorate } from '../../../packages/grpc/src/generated/session.js'
 import { UNVERIFIED_POOL, userOwner } from '../../../src/base/accounts.ts'
-import { Errors } from '../../../src/errors.ts'
+import { Errors } from '../../../src/errors/index.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { RESERVATION_TOUCH_MS, TOKEN_TTL_MS } from '../../../src/limits.ts'
 import { authRevision } from '../../../src/types.ts'

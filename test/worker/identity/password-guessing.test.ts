@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { Errors } from '../../../src/errors.ts'
+import { Errors } from '../../../src/errors/index.ts'
 import {
   LOGIN_DEBT_PER_CREDIT,
   MAX_WRONG_PASSWORDS,

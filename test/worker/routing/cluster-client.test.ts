@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { MAX_PACING_MS } from '../../../src/base/pacer.ts'
 import { REGIONS } from '../../../src/cluster/regions.ts'
-import { Code, Errors } from '../../../src/errors.ts'
+import { Code, Errors } from '../../../src/errors/index.ts'
 import { CALL_OVERHEAD_BYTES, MEMORY_BUDGET_BYTES, PRELOAD_AFTER_MS } from '../../../src/limits.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { type CallResponse, type ClientCall, Method } from '../../../src/worker/context/contract.ts'

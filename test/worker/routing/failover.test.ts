@@ -3,7 +3,7 @@
  * of one real member, so the tests can check that no write is applied twice.
  */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { Errors } from '../../../src/errors.ts'
+import { Errors } from '../../../src/errors/index.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { toNumber } from '../../../src/proto/int64.ts'
 import type { RoutingScope } from '../../../src/worker/routing/caller.ts'

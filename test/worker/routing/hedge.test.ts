@@ -1,7 +1,7 @@
 /** A slow member does not delay a cache refresh, and hedges do not multiply the load of a fault. */
 import { beforeEach, describe, expect, test, vi } from 'vitest'
 import { DEFAULT_CLUSTER } from '../../../src/cluster/names.ts'
-import { Errors } from '../../../src/errors.ts'
+import { Errors } from '../../../src/errors/index.ts'
 import { encode } from '../../../src/etcd/codec.ts'
 import {
   HEDGE_AFTER_MS,

@@ -1,7 +1,7 @@
 /** The edge does not add to the load of members that the platform reports as overloaded. */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { MAX_PACING_MS } from '../../../src/base/pacer.ts'
-import { Errors } from '../../../src/errors.ts'
+import { Errors } from '../../../src/errors/index.ts'
 import { RETRY_BUDGET, RETRY_GRACE_MS, RETRY_REFILL } from '../../../src/limits.ts'
 import { type CallResponse, Method } from '../../../src/worker/context/contract.ts'
 import { callOptions } from '../../../src/worker/http/headers.ts'

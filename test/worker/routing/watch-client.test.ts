@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Errors } from '../../../src/errors.ts'
+import { Errors } from '../../../src/errors/index.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
 import { openMemberWatch } from '../../../src/worker/routing/watch-client.ts'
 import { useJumpingClock } from '../../harness/timers.ts'

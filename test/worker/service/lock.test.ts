@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { Errors } from '../../../src/errors.ts'
+import { Errors } from '../../../src/errors/index.ts'
 import {
   LOCK_CALLS_CHECK_MS,
   MAX_LOCK_CALLS_PER_LEASE,

@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { ABANDONED_MS, STALLED_MS } from '../../../src/base/memory-budget.ts'
-import { Errors, EtcdError } from '../../../src/errors.ts'
+import { Errors, EtcdError } from '../../../src/errors/index.ts'
 import { encode } from '../../../src/etcd/codec.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { RUNNING_CALL_BYTES, SUBREQUEST_LIMIT } from '../../../src/limits.ts'

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { quorate } from '../../../packages/grpc/src/generated/session.js'
 import { Assertions } from '../../../packages/grpc/src/upstream/assertions.ts'
 import { ANONYMOUS_OWNER } from '../../../src/base/accounts.ts'
-import { Code } from '../../../src/errors.ts'
+import { Code } from '../../../src/errors/index.ts'
 import * as convert from '../../../src/etcd/convert.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import {

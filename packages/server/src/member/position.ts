@@ -3,6 +3,8 @@
  * This module compares the database with that record to detect data loss. The comparison runs in
  * workerd, and storage-guard.ts manages the file.
  */
+
+import { firstRow } from '../../../../src/base/sql.ts'
 import type { Engine } from '../../../../src/member/engine/engine.ts'
 import { LogSlots } from '../../../../src/member/storage/log-slots.ts'
 import {
@@ -11,7 +13,7 @@ import {
   loadIdentity,
   loadRemovedMember,
 } from '../../../../src/member/storage/member-table.ts'
-import { firstRow, type Sql } from '../../../../src/ports.ts'
+import type { Sql } from '../../../../src/ports.ts'
 import { toU64 } from '../../../../src/proto/int64.ts'
 import { NO_MEMBER } from '../../../../src/types.ts'
 

@@ -2,7 +2,7 @@
 import axe, { type AxeResults } from 'axe-core'
 import type { Browser, BrowserContext, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, onTestFinished, vi } from 'vitest'
-import type { Reason } from '../../../../src/errors.ts'
+import type { Reason } from '../../../../src/errors/index.ts'
 import { launchBrowser } from '../../../../test/harness/browser.ts'
 import { connect } from '../../../client/src/index.ts'
 import { Authenticate } from '../../../client/src/rpc.ts'

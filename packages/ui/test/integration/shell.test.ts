@@ -2,7 +2,7 @@
 import type { Route } from 'playwright-core'
 import { expect, onTestFinished, test } from 'vitest'
 import { parseVitals } from '../../../../src/base/vitals.ts'
-import { SAFE_MODE } from '../../../../src/errors.ts'
+import { SAFE_MODE } from '../../../../src/errors/index.ts'
 import * as rpc from '../../../client/src/rpc.ts'
 import { addUser, deploy, ENVIRONMENT_LABEL, OWNER, passwordOf, REPLICA } from './deployment.ts'
 import { killMember } from './faults.ts'

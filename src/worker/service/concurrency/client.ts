@@ -5,7 +5,7 @@
  */
 
 import { EMPTY } from '../../../base/bytes.ts'
-import { Code, Errors, EtcdError } from '../../../errors.ts'
+import { Code, Errors, EtcdError } from '../../../errors/index.ts'
 import { decode, encode, type Messages } from '../../../etcd/codec.ts'
 import * as convert from '../../../etcd/convert.ts'
 import { checkDeleteRange, checkTxn } from '../../../etcd/rpcs.ts'

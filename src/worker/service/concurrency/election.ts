@@ -4,7 +4,7 @@
  */
 
 import { EMPTY, equalBytes } from '../../../base/bytes.ts'
-import { Code, EtcdError } from '../../../errors.ts'
+import { Code, EtcdError } from '../../../errors/index.ts'
 import { decode, encode, type Messages } from '../../../etcd/codec.ts'
 import { type LeaseId, leaseId } from '../../../types.ts'
 import type { MessageStream } from '../responses.ts'

@@ -4,7 +4,7 @@
  */
 
 import { EMPTY } from '../../../base/bytes.ts'
-import { Code, EtcdError } from '../../../errors.ts'
+import { Code, EtcdError } from '../../../errors/index.ts'
 import { decode, encode } from '../../../etcd/codec.ts'
 import { leaseId } from '../../../types.ts'
 import type { ConcurrencyClient } from './client.ts'

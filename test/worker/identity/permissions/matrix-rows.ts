@@ -3,7 +3,7 @@
  * defines the callers, and the keys, leases and users that the requests refer to.
  */
 
-import type { Reason } from '../../../../src/errors.ts'
+import type { Reason } from '../../../../src/errors/index.ts'
 import type { RpcName } from '../../../../src/etcd/generated/rpcs.ts'
 import type { AdminCall } from '../../../../src/worker/admin/authorize.ts'
 import { b64 } from '../../../harness/encoding.ts'

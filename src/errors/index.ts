@@ -4,7 +4,7 @@
  * Reasons are public API and are listed in docs/reference/errors.md.
  */
 import { Code } from './codes.ts'
-import { FIXED } from './fixed-errors.ts'
+import { FIXED } from './fixed.ts'
 
 export { Code }
 

@@ -1,6 +1,7 @@
 /** The errors with a fixed message, keyed by reason. Use them through `Errors` in errors.ts. */
+
+import * as limits from '../limits.ts'
 import { Code } from './codes.ts'
-import * as limits from './limits.ts'
 
 export const FIXED = {
   emptyKey: [Code.InvalidArgument, 'etcdserver: key is not provided'],
