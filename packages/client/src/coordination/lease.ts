@@ -10,7 +10,7 @@ const DEFAULT_TTL = 30
 /** For each lease, a function that renews it now, unless it has just been renewed. */
 const earlyRenewals = new WeakMap<Lease, () => void>()
 
-/** For the lease of a held lock, a check that runs with each renewal. If it throws, both are lost. */
+/** For a held lock's lease, a check that runs with each renewal. If it throws, both are lost. */
 export const renewalChecks = new WeakMap<Lease, (context: Context) => Promise<void>>()
 
 /** Renews a lease early if needed, and returns for how many milliseconds no renewal is due. */

@@ -194,7 +194,7 @@ async function* follow(
     }
     if (error.reason === 'compacted' || error.reason === 'clusterReplaced') throw error
     if (isCreated || (isActive && !isRejection(error))) waited = stopwatch()
-    // A restore also deletes the old cluster. The next attempt finds out whether there is a new one.
+    // A restore also deletes the old cluster. The next attempt shows whether there is a new one.
     const mayBeReplaced = isCreated && error.reason === 'clusterDeleted'
     if (!(mayBeReplaced || stream.shouldRetry(error)) || waited() >= caller.timeout) throw error
     if (streamAge() > STABLE_STREAM_MS) failures = 0
