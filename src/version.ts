@@ -14,13 +14,14 @@ declare const TEST_CLUSTER_FORMAT: number | undefined
  * cluster keeps its format until the owner finalizes the upgrade. Increment it if, and only if, one
  * of those encodings changes (see "Changing a format" in docs/internals/raft.md).
  */
-export const CLUSTER_FORMAT = typeof TEST_CLUSTER_FORMAT === 'number' ? TEST_CLUSTER_FORMAT : 6
+export const CLUSTER_FORMAT = typeof TEST_CLUSTER_FORMAT === 'number' ? TEST_CLUSTER_FORMAT : 7
 export const QUORATE_VERSION = '0.3.0'
 
 /** The first release that supports each cluster format, and so the limit for a rollback. */
 export const FIRST_RELEASE_BY_FORMAT: ReadonlyMap<number, string> = new Map([
   [5, '0.2.0'],
   [6, '0.3.0'],
+  [7, '0.4.0'],
 ])
 
 /** The first cluster format that has API keys. */
