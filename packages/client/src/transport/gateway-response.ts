@@ -36,8 +36,7 @@ export function findGatewayError(response: GatewayResponse | undefined): Gateway
     typeof response?.error === 'object' ? response.error : (response as GatewayError | undefined)
   const code = error?.grpc_code ?? error?.code
   // Many proxies use the same fields, with an HTTP status or a name as the code.
-  const isStatus = typeof code === 'number' && code >= 1 && code <= 16
-  return isStatus && typeof (error?.message ?? '') === 'string' ? error : undefined
+  return typeof code === 'number' && code >= 1 && code <= 16 ? error : undefined
 }
 
 /**
@@ -50,5 +49,5 @@ export function errorFromBody(text: string, response?: Response): QuorateError {
   const reason = error.reason ?? response?.headers.get('quorate-reason')
   const retryAfter = 1000 * Number(response?.headers.get('retry-after'))
   const code = codeOf(error.grpc_code ?? error.code)
-  return serverError(code, error.message ?? '', reason, { retryAfter })
+  return serverError(code, String(error.message ?? ''), reason, { retryAfter })
 }
