@@ -163,11 +163,11 @@ export interface Host {
 }
 
 /** The account that a reservation is charged to. base/accounts.ts creates these. */
-export interface Owner {
+export interface Account {
   /** The user's cluster, or one of the pools in base/accounts.ts. */
   readonly pool: string
   /** A user or a network. Compared only within the pool. */
-  readonly principal: string
+  readonly name: string
   /**
    * Lets the reservation grow after the rest of its account has used up its share. `keepalive` uses
    * the account's reserve. `request` is a member's copy of a request that the edge has admitted.
@@ -175,14 +175,14 @@ export interface Owner {
   readonly priority?: 'keepalive' | 'request'
 }
 
-/** A number of bytes charged to one owner. It starts empty and can be reused after `release`. */
+/** A number of bytes charged to one account. It starts empty and can be reused after `release`. */
 export interface Reservation {
   readonly bytes: number
-  /** Sets the size if the owner's share allows it. Shrinking always succeeds. */
+  /** Sets the size if the account's share allows it. Shrinking always succeeds. */
   tryResize(bytes: number): boolean
   /**
    * Retries `tryResize` until `deadline` (epoch milliseconds) or until `signal` aborts. While it
-   * waits, this reservation takes priority over owners that hold more memory.
+   * waits, this reservation takes priority over accounts that hold more memory.
    */
   waitResize(bytes: number, deadline: number, signal?: AbortSignal): Promise<boolean>
   /**
@@ -216,14 +216,14 @@ export interface Memory {
    * middle of a turn. It must only drop references and set flags. Any I/O has to run from a timer
    * or a promise of the code that opened the reservation.
    */
-  open(owner: Owner, onEvict?: () => void, mayIdle?: boolean): Reservation
+  open(account: Account, onEvict?: () => void, mayIdle?: boolean): Reservation
   /** Evicts all of an account's reservations that have `onEvict`, which ends its connections. */
-  evict(owner: Owner): void
+  evict(account: Account): void
 }
 
 /** The memory budget interface for one incarnation of a member. */
 export interface MemberMemory extends Memory {
-  /** The name of the member's cluster, which is the {@link Owner.pool} of its users. */
+  /** The name of the member's cluster, which is the {@link Account.pool} of its users. */
   readonly cluster: string
 }
 

@@ -15,7 +15,7 @@ export class FairRateLimit {
   /** Negative if tokens were borrowed. */
   #tokens: number
   #refilledAt: number
-  /** Each principal's recent tokens, and the highest of these counts. */
+  /** Each account's recent tokens, and the highest of these counts. */
   readonly #recent = new Map<string, number>()
   #busiest = 0
   #halvedAt: number
@@ -31,21 +31,21 @@ export class FairRateLimit {
   }
 
   /** Takes a token, or returns false. Even the busiest may borrow `minCredit` of the debt. */
-  tryTake(principal: string, minCredit = 0): boolean {
+  tryTake(accountName: string, minCredit = 0): boolean {
     this.#refill()
-    const recent = this.#recent.get(principal) ?? 0
+    const recent = this.#recent.get(accountName) ?? 0
     const credit = recent < this.#busiest ? 1 - recent / this.#busiest : 0
     if (this.#tokens - 1 < -this.#maxDebt() * Math.max(credit, minCredit)) return false
-    this.take(principal)
+    this.take(accountName)
     return true
   }
 
   /** Takes tokens even if there are none. */
-  take(principal: string, tokens = 1): void {
+  take(accountName: string, tokens = 1): void {
     this.#refill()
     this.#tokens = Math.max(-this.#maxDebt(), this.#tokens - tokens)
-    const recent = (this.#recent.get(principal) ?? 0) + tokens
-    this.#recent.set(principal, recent)
+    const recent = (this.#recent.get(accountName) ?? 0) + tokens
+    this.#recent.set(accountName, recent)
     this.#busiest = Math.max(this.#busiest, recent)
   }
 
@@ -59,9 +59,9 @@ export class FairRateLimit {
     this.#halvedAt = now
     const decay = (count: number): number => Math.floor(count / 2 ** halvings)
     this.#busiest = decay(this.#busiest)
-    for (const [principal, count] of this.#recent) {
-      if (decay(count) > 0) this.#recent.set(principal, decay(count))
-      else this.#recent.delete(principal)
+    for (const [accountName, count] of this.#recent) {
+      if (decay(count) > 0) this.#recent.set(accountName, decay(count))
+      else this.#recent.delete(accountName)
     }
   }
 }

@@ -8,7 +8,7 @@
  * The interfaces are in ports.ts.
  */
 
-import type { Clock, MemberMemory, Memory, Owner, Reservation } from '../ports.ts'
+import type { Account, Clock, MemberMemory, Memory, Reservation } from '../ports.ts'
 import { isSameAccount, UNVERIFIED_POOL } from './accounts.ts'
 
 type BudgetClock = Pick<Clock, 'now' | 'setTimer'>
@@ -77,7 +77,7 @@ interface Holder {
 
 interface PoolUsage {
   bytes: number
-  /** Keyed by principal. */
+  /** Keyed by name. */
   readonly accounts: Map<string, AccountUsage>
 }
 
@@ -108,12 +108,12 @@ export class MemoryBudget implements Memory {
   }
 
   /** Opens an edge reservation. See {@link ABANDONED_MS}. */
-  open(owner: Owner, onEvict?: () => void, mayIdle?: boolean): Reservation {
-    return this.#edge.open(owner, onEvict, mayIdle)
+  open(account: Account, onEvict?: () => void, mayIdle?: boolean): Reservation {
+    return this.#edge.open(account, onEvict, mayIdle)
   }
 
-  evict(owner: Owner): void {
-    this.#edge.evict(owner)
+  evict(account: Account): void {
+    this.#edge.evict(account)
   }
 
   /**
@@ -140,13 +140,13 @@ export class MemoryBudget implements Memory {
       get spare() {
         return ledger.spare
       },
-      open(owner, onEvict, mayIdle = false) {
-        const entry = new Entry(ledger, holder, owner, mayIdle)
+      open(account, onEvict, mayIdle = false) {
+        const entry = new Entry(ledger, holder, account, mayIdle)
         if (onEvict !== undefined) callbacks.set(entry, onEvict)
         return entry
       },
-      evict(owner) {
-        for (const entry of ledger.entries) if (isSameAccount(entry.owner, owner)) entry.evict()
+      evict(account) {
+        for (const entry of ledger.entries) if (isSameAccount(entry.account, account)) entry.evict()
       },
     }
   }
@@ -156,15 +156,15 @@ class Entry implements Reservation {
   readonly #ledger: Ledger
   readonly #mayIdle: boolean
   readonly holder: Holder
-  readonly owner: Owner
+  readonly account: Account
   bytes = 0
   touchedAt = 0
 
-  constructor(ledger: Ledger, holder: Holder, owner: Owner, mayIdle: boolean) {
+  constructor(ledger: Ledger, holder: Holder, account: Account, mayIdle: boolean) {
     this.#ledger = ledger
     this.#mayIdle = mayIdle
     this.holder = holder
-    this.owner = owner
+    this.account = account
   }
 
   get onEvict(): (() => void) | undefined {
@@ -234,7 +234,7 @@ class Ledger {
   used = 0
   readonly #limit: number
   readonly #pools = new Map<string, PoolUsage>()
-  /** The waiter to serve next. Priority goes to the owner that would hold the least memory. */
+  /** The waiter to serve next. Priority goes to the account that would hold the least memory. */
   #waiter: { readonly entry: Entry; readonly bytes: number; readonly seenAt: number } | null = null
   #reclaimedAt = Number.NEGATIVE_INFINITY
 
@@ -259,16 +259,16 @@ class Ledger {
   }
 
   charge(entry: Entry, bytes: number): void {
-    const { pool: name, principal, priority } = entry.owner
+    const { pool: name, name: accountName, priority } = entry.account
     const added = bytes - entry.bytes
     const pool = this.#pools.get(name) ?? { bytes: 0, accounts: new Map<string, AccountUsage>() }
-    const account = pool.accounts.get(principal) ?? { bytes: 0, keepAliveBytes: 0, searchedAt: 0 }
+    const usage = pool.accounts.get(accountName) ?? { bytes: 0, keepAliveBytes: 0, searchedAt: 0 }
     if (pool.bytes === 0) this.#pools.set(name, pool)
-    if (account.bytes === 0) pool.accounts.set(principal, account)
-    if (priority === 'keepalive') account.keepAliveBytes += added
-    account.bytes += added
+    if (usage.bytes === 0) pool.accounts.set(accountName, usage)
+    if (priority === 'keepalive') usage.keepAliveBytes += added
+    usage.bytes += added
     pool.bytes += added
-    if (account.bytes === 0) pool.accounts.delete(principal)
+    if (usage.bytes === 0) pool.accounts.delete(accountName)
     if (pool.bytes === 0) this.#pools.delete(name)
     this.used += added
     entry.bytes = bytes
@@ -290,17 +290,17 @@ class Ledger {
     if (this.#waiter?.entry === entry) this.#waiter = null
   }
 
-  #account({ pool, principal }: Owner): AccountUsage | undefined {
-    return this.#pools.get(pool)?.accounts.get(principal)
+  #usage({ pool, name: accountName }: Account): AccountUsage | undefined {
+    return this.#pools.get(pool)?.accounts.get(accountName)
   }
 
   /** Returns the bytes that would count against the entry's share if it grew to `bytes`. */
-  #held({ owner, bytes: before }: Entry, bytes: number): number {
-    const account = this.#account(owner)
-    const keepAliveBytes = (account?.keepAliveBytes ?? 0) + bytes - before
-    return owner.priority === 'keepalive' && keepAliveBytes <= KEEPALIVE_RESERVE * this.#limit
+  #held({ account, bytes: before }: Entry, bytes: number): number {
+    const usage = this.#usage(account)
+    const keepAliveBytes = (usage?.keepAliveBytes ?? 0) + bytes - before
+    return account.priority === 'keepalive' && keepAliveBytes <= KEEPALIVE_RESERVE * this.#limit
       ? keepAliveBytes
-      : (account?.bytes ?? 0) + bytes - before
+      : (usage?.bytes ?? 0) + bytes - before
   }
 
   #freeInPool(pool: string): number {
@@ -312,24 +312,24 @@ class Ledger {
   #fitsIn(free: number, entry: Entry, bytes: number): boolean {
     const share =
       (bytes > SMALL_BYTES ? SHARE.large : SHARE.small) +
-      (entry.owner.priority === 'request' ? REQUEST_SHARE : 0)
+      (entry.account.priority === 'request' ? REQUEST_SHARE : 0)
     return this.#held(entry, bytes) <= share * (free - bytes + entry.bytes)
   }
 
   #fits(entry: Entry, bytes: number): boolean {
-    const free = Math.min(this.#limit - this.used, this.#freeInPool(entry.owner.pool))
+    const free = Math.min(this.#limit - this.used, this.#freeInPool(entry.account.pool))
     return this.#fitsIn(free, entry, bytes)
   }
 
   /** Whether `other` is in the way of `entry`. If a pool is full, no other pool is in its way. */
   #competes(entry: Entry, bytes: number, other: Entry): boolean {
-    const { pool } = entry.owner
-    return other.owner.pool === pool || this.#fitsIn(this.#freeInPool(pool), entry, bytes)
+    const { pool } = entry.account
+    return other.account.pool === pool || this.#fitsIn(this.#freeInPool(pool), entry, bytes)
   }
 
   /**
-   * Reports whether `entry` must yield to a waiting reservation. It must if its owner would hold at
-   * least as much memory as the waiter's owner.
+   * Reports whether `entry` must yield to a waiting reservation. It must if its account would hold
+   * at least as much memory as the waiter's account.
    */
   #mustYield(entry: Entry, bytes: number): boolean {
     const waiter = this.#waiter
@@ -344,14 +344,14 @@ class Ledger {
   /** Evicts other reservations until `entry` fits, and returns whether it does. */
   #evictFor(entry: Entry, bytes: number): boolean {
     const now = this.clock.now()
-    const account = this.#account(entry.owner)
-    if (account && Math.abs(now - account.searchedAt) < SEARCH_INTERVAL_MS) return false
+    const usage = this.#usage(entry.account)
+    if (usage && Math.abs(now - usage.searchedAt) < SEARCH_INTERVAL_MS) return false
     for (const other of this.#evictionOrder(entry, bytes, now)) {
       if (this.#fits(entry, bytes)) return true
       if (this.#competes(entry, bytes, other)) other.evict()
     }
     if (this.#fits(entry, bytes)) return true
-    if (account) account.searchedAt = now
+    if (usage) usage.searchedAt = now
     return false
   }
 
@@ -360,7 +360,7 @@ class Ledger {
    * ones, oldest first, and then the active ones of much larger accounts, largest first.
    */
   #evictionOrder(entry: Entry, bytes: number, now: number): Entry[] {
-    const sizeOf = ({ owner }: Entry): number => this.#account(owner)?.bytes ?? 0
+    const sizeOf = ({ account }: Entry): number => this.#usage(account)?.bytes ?? 0
     const held = sizeOf(entry) + bytes - entry.bytes
     const isSmall = held <= SMALL_ACCOUNT * this.#limit
     const isMuchLarger = (other: Entry): boolean => sizeOf(other) > Math.max(2 * held, SMALL_BYTES)

@@ -16,7 +16,7 @@ import {
   WORKING_POLL_MS,
 } from '../limits.ts'
 import { type Member, responseSize } from '../member/index.ts'
-import type { Clock, Memory, Owner, Reservation } from '../ports.ts'
+import type { Account, Clock, Memory, Reservation } from '../ports.ts'
 import { quorate } from '../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../proto/int64.ts'
 import { Writer } from '../proto/protobuf.ts'
@@ -36,7 +36,7 @@ const [BATCH_FRAMING_BYTES, RESPONSE_FRAMING_BYTES] = [256, 64]
 /** The state of one call, until its response has been sent. */
 class Slot {
   response: CallResponse | null = null
-  owner: Owner | null = null
+  account: Account | null = null
   reservation: Reservation | null = null
   working = false
   /** Identifies the call once it has been deferred. */
@@ -98,8 +98,8 @@ export class CallServer {
       membersVersion: this.#member.membersVersion,
       now: this.#clock.now(),
     })
-    const owner = bytes.length > CHUNK_BYTES ? largest?.owner : null
-    return new Response(owner ? streamResponse(bytes, this.#memory, owner) : bytes)
+    const account = bytes.length > CHUNK_BYTES ? largest?.account : null
+    return new Response(account ? streamResponse(bytes, this.#memory, account) : bytes)
   }
 
   /**
@@ -124,8 +124,8 @@ export class CallServer {
     else
       this.#member.calls(
         calls,
-        (i, response, owner) => {
-          this.#onResponse(slots[i] as Slot, response, owner)
+        (i, response, account) => {
+          this.#onResponse(slots[i] as Slot, response, account)
           if (--waiting === 0) send()
           else sendSoon()
         },
@@ -143,9 +143,9 @@ export class CallServer {
     return promise
   }
 
-  #onResponse(slot: Slot, response: CallResponse, owner: Owner): void {
+  #onResponse(slot: Slot, response: CallResponse, account: Account): void {
     slot.response = response
-    slot.owner = owner
+    slot.account = account
     if (slot.ticket !== 0n || responseSize(response) > TINY_BYTES) this.#charge(slot)
     if (slot.wake !== null) slot.wake()
     else if (slot.ticket !== 0n) this.#expireLater(slot)
@@ -153,10 +153,10 @@ export class CallServer {
 
   /** Takes over the memory that the member has just released for this response. */
   #charge(slot: Slot): void {
-    if (slot.response === null || slot.owner === null) return
+    if (slot.response === null || slot.account === null) return
     // Eviction can run in another request context, so it must not touch the expiry timer, which
     // belongs to this object's context.
-    slot.reservation = this.#memory.open(slot.owner, () => {
+    slot.reservation = this.#memory.open(slot.account, () => {
       slot.response = LOST
     })
     slot.reservation.resize(CALL_OVERHEAD_BYTES + responseSize(slot.response))
@@ -259,20 +259,20 @@ function encodeBatch(batch: quorate.member.IResponseBatch): Uint8Array<ArrayBuff
 }
 
 /**
- * Streams `bytes` to the edge. They are charged to `owner` until the edge has read them all, or
+ * Streams `bytes` to the edge. They are charged to `account` until the edge has read them all, or
  * until it stalls and they are evicted.
  */
 function streamResponse(
   bytes: Uint8Array,
   memory: Memory,
-  owner: Owner,
+  account: Account,
 ): ReadableStream<Uint8Array> {
   let rest: Uint8Array | null = bytes
   const drop = (): void => {
     rest = null
     reservation.release()
   }
-  const reservation = memory.open(owner, drop)
+  const reservation = memory.open(account, drop)
   reservation.resize(bytes.length)
   const pull = (controller: ReadableStreamDefaultController<Uint8Array>): void => {
     if (rest === null) throw new Error('the response was evicted: the edge stopped reading it')

@@ -12,9 +12,9 @@ import { invariant } from '../base/invariant.ts'
 import { Errors, type EtcdError, UNINITIALIZED } from '../errors/index.ts'
 import { StoreFormatError } from '../mvcc/index.ts'
 import type {
+  Account,
   ClientSocket,
   MemberMemory,
-  Owner,
   PeerStream,
   Ports,
   StreamEvents,
@@ -298,7 +298,7 @@ export class Member {
 
   /**
    * Handles a batch of calls from the edge. `reply` is called once per call, in this turn or a
-   * later one. It receives the `owner` to charge if the response is kept in memory.
+   * later one. It receives the `account` to charge if the response is kept in memory.
    *
    * Two optional callbacks report progress before the reply. `working` may be called repeatedly for
    * a long-running call. `queued` is called when a call starts waiting for memory or for other
@@ -306,7 +306,7 @@ export class Member {
    */
   calls(
     batch: readonly Call[],
-    reply: (i: number, response: CallResponse, owner: Owner) => void,
+    reply: (i: number, response: CallResponse, account: Account) => void,
     working?: (i: number) => void,
     queued?: (i: number) => void,
   ): void {

@@ -1,6 +1,6 @@
 import { Errors, type EtcdError } from '../errors/index.ts'
-import { accountOf, callOwner } from '../etcd/call-owner.ts'
-import type { Memory, Owner } from '../ports.ts'
+import { accountForMethod, accountOf } from '../etcd/call-account.ts'
+import type { Account, Memory } from '../ports.ts'
 import type { IncomingCall } from './api/call-meter.ts'
 import { type CallResponse, errorResponse, type Reply, responseSize } from './turn/reply.ts'
 import type { Turn } from './turn/turn.ts'
@@ -28,9 +28,9 @@ export class OpenCalls {
    * Opens a reservation for a call, and returns the function that responds to the call.
    * Only the first response counts. It is passed to `send` after the turn.
    */
-  add(call: IncomingCall, send: (response: CallResponse, owner: Owner) => void): Reply {
-    const owner = callOwner(accountOf(call), call.method)
-    const reservation = this.#memory.open({ priority: 'request', ...owner })
+  add(call: IncomingCall, send: (response: CallResponse, account: Account) => void): Reply {
+    const account = accountForMethod(accountOf(call), call.method)
+    const reservation = this.#memory.open({ priority: 'request', ...account })
     const isWrite = (call.requestId?.length ?? 0) > 0
     const reply: Reply = (result) => {
       if (!this.#open.delete(open)) return
@@ -40,7 +40,7 @@ export class OpenCalls {
         : { ...errorResponse(Errors.tooManyRequests()), unknown: isWrite }
       this.#turn.reply(() => {
         reservation.release()
-        send(response, owner)
+        send(response, account)
       })
     }
     const open: PendingCall = { isWrite, reply }

@@ -6,9 +6,9 @@
 import { DEFAULT_CLUSTER } from '../cluster/names.ts'
 import { isolateMemory } from '../durable/memory.ts'
 import { invalidClusterName } from './admin/clusters.ts'
+import { callerAccount } from './context/caller-account.ts'
 import type { EdgePorts } from './context/context.ts'
 import { DEFAULT_OPTIONS } from './context/context.ts'
-import { memoryOwner } from './context/memory-owner.ts'
 import { Subrequests } from './context/subrequests.ts'
 import { Trace } from './context/trace.ts'
 import { challengeRedirect } from './http/dns-rebinding.ts'
@@ -124,7 +124,7 @@ export class App<E extends EdgeEnv> {
       subrequests: new Subrequests(env),
       timers: undefined,
       memory: isolateMemory(env),
-      owner: memoryOwner({ target, network, authRequired }, DEFAULT_OPTIONS),
+      account: callerAccount({ target, network, authRequired }, DEFAULT_OPTIONS),
       request,
       headers,
       access: ctx?.access,

@@ -3,14 +3,14 @@ import { runInNewContext } from 'node:vm'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { UNVERIFIED_POOL } from '../../src/base/accounts.ts'
 import { ABANDONED_MS, MemoryBudget, STALLED_MS } from '../../src/base/memory-budget.ts'
-import type { Memory, Owner, Reservation } from '../../src/ports.ts'
+import type { Account, Memory, Reservation } from '../../src/ports.ts'
 import fc from '../harness/fast-check.ts'
 
 const KiB = 1024
 const MiB = 1024 * KiB
-const ann = { pool: 'a', principal: 'ann' }
-const bob = { pool: 'a', principal: 'bob' }
-const eve = { pool: 'b', principal: 'eve' }
+const ann = { pool: 'a', name: 'ann' }
+const bob = { pool: 'a', name: 'bob' }
+const eve = { pool: 'b', name: 'eve' }
 
 let budget: MemoryBudget
 beforeEach(() => {
@@ -20,15 +20,15 @@ beforeEach(() => {
 afterEach(() => void vi.useRealTimers())
 
 /** Opens reservations of `bytes` until one is rejected. */
-function fill(owner: Owner, bytes: number, memory: Memory = budget): Reservation[] {
+function fill(account: Account, bytes: number, memory: Memory = budget): Reservation[] {
   const held: Reservation[] = []
-  for (let next = memory.open(owner); next.tryResize(bytes); next = memory.open(owner))
+  for (let next = memory.open(account); next.tryResize(bytes); next = memory.open(account))
     held.push(next)
   return held
 }
 
-function fits(owner: Owner, bytes: number): boolean {
-  const reservation = budget.open(owner)
+function fits(account: Account, bytes: number): boolean {
+  const reservation = budget.open(account)
   const result = reservation.tryResize(bytes)
   reservation.release()
   return result
@@ -56,7 +56,7 @@ describe('shares', () => {
   })
 
   test('unverified callers share a small pool, in which one network leaves room for another', () => {
-    const network = (principal: string) => ({ pool: UNVERIFIED_POOL, principal })
+    const network = (accountName: string) => ({ pool: UNVERIFIED_POOL, name: accountName })
     for (const bytes of [MiB, KiB]) fill(network('a'), bytes)
     expect(fits(network('b'), 64 * KiB)).toBe(true)
     for (let i = 0; i < 1000; i++) fill(network(`n${i}`), KiB)
@@ -64,20 +64,20 @@ describe('shares', () => {
   })
 
   test('whatever one user and one network hold, in any order, others fit without evicting', () => {
-    const owners = fc.constantFrom<Owner>(
+    const accounts = fc.constantFrom<Account>(
       ann,
       { ...ann, priority: 'keepalive' },
       { ...ann, priority: 'request' },
-      { pool: UNVERIFIED_POOL, principal: 'attacker' },
+      { pool: UNVERIFIED_POOL, name: 'attacker' },
     )
     const sizes = fc.constantFrom(16 * KiB, 64 * KiB, 65 * KiB, MiB, 20 * MiB)
     fc.assert(
-      fc.property(fc.array(fc.tuple(owners, sizes), { minLength: 4, maxLength: 12 }), (steps) => {
-        const held = steps.flatMap(([owner, bytes]) => fill(owner, bytes))
+      fc.property(fc.array(fc.tuple(accounts, sizes), { minLength: 4, maxLength: 12 }), (steps) => {
+        const held = steps.flatMap(([account, bytes]) => fill(account, bytes))
         const results = [
           fits(bob, 2 * MiB),
           fits(eve, 2 * MiB),
-          fits({ pool: UNVERIFIED_POOL, principal: 'victim' }, 64 * KiB),
+          fits({ pool: UNVERIFIED_POOL, name: 'victim' }, 64 * KiB),
         ]
         for (const reservation of held) reservation.release()
         return results.every(Boolean)
@@ -86,10 +86,10 @@ describe('shares', () => {
     )
   })
 
-  test('any number of principals in one cluster leave memory for another cluster', {
+  test('any number of accounts in one cluster leave memory for another cluster', {
     tags: 'slow',
   }, () => {
-    for (let i = 0; i < 5000; i++) fill({ pool: 'a', principal: `u${i}` }, 32 * KiB)
+    for (let i = 0; i < 5000; i++) fill({ pool: 'a', name: `u${i}` }, 32 * KiB)
     expect(fits(eve, 512 * KiB)).toBe(true)
   })
 
@@ -132,14 +132,14 @@ describe('eviction', () => {
   })
 
   /** Opens `count` connections of 1 MiB, regardless of the share. Returns how many are open. */
-  function connect(owner: Owner, count: number): () => number {
+  function connect(account: Account, count: number): () => number {
     let open = count
-    for (let i = 0; i < count; i++) budget.open(owner, () => open--, true).resize(MiB)
+    for (let i = 0; i < count; i++) budget.open(account, () => open--, true).resize(MiB)
     return () => open
   }
 
   test('a small account evicts as much as it needs from the largest one, even if active', () => {
-    const [largest, other] = [connect(ann, 50), connect({ ...ann, principal: 'cat' }, 20)]
+    const [largest, other] = [connect(ann, 50), connect({ ...ann, name: 'cat' }, 20)]
     // The failed search of one account does not hold back the next.
     expect(fits(ann, MiB)).toBe(false)
     expect(fits(bob, 2 * MiB)).toBe(true)
@@ -162,7 +162,7 @@ describe('eviction', () => {
 
   test('a caller whose pool is full evicts nothing from other pools', () => {
     const open = connect(ann, 50)
-    const stranger = { pool: UNVERIFIED_POOL, principal: 'a' }
+    const stranger = { pool: UNVERIFIED_POOL, name: 'a' }
     fill(stranger, KiB)
     vi.advanceTimersByTime(1000)
     expect(fits(stranger, KiB)).toBe(false)
@@ -170,8 +170,8 @@ describe('eviction', () => {
   })
 
   test("evict ends one account's connections, including its keepalives", () => {
-    const owners = [ann, { ...ann, priority: 'keepalive' as const }, bob, { ...ann, pool: 'b' }]
-    const open = owners.map((owner) => connect(owner, 1))
+    const accounts = [ann, { ...ann, priority: 'keepalive' as const }, bob, { ...ann, pool: 'b' }]
+    const open = accounts.map((account) => connect(account, 1))
     budget.evict(ann)
     expect(open.map((count) => count())).toEqual([0, 0, 1, 1])
   })
@@ -236,7 +236,7 @@ describe('waiting', () => {
   test('a waiter of a full cluster does not block another cluster', async () => {
     fill(ann, MiB)
     fill(bob, MiB)
-    const waiter = budget.open({ pool: 'a', principal: 'cat' })
+    const waiter = budget.open({ pool: 'a', name: 'cat' })
     const waiting = waiter.waitResize(3 * MiB, Date.now() + 1000)
     expect(fits(eve, 4 * MiB)).toBe(true)
     await vi.advanceTimersByTimeAsync(1000)

@@ -11,7 +11,7 @@ type CallResponse = quorate.member.ICallResponse
 type Call = quorate.member.ICall
 
 const MiB = 1024 * 1024
-const OWNER = { pool: 'a', principal: 'ann' }
+const ACCOUNT = { pool: 'a', name: 'ann' }
 const RANGE = { method: Method.RANGE }
 const PUT = { method: Method.PUT }
 
@@ -28,7 +28,7 @@ beforeEach(() => {
   vi.useFakeTimers()
   budget = new MemoryBudget(80 * MiB, durableClock)
   const calls: Member['calls'] = (list, reply, working = () => {}) => {
-    batch = { calls: list, reply: (i, response) => reply(i, response, OWNER), working }
+    batch = { calls: list, reply: (i, response) => reply(i, response, ACCOUNT), working }
   }
   const member = { leaderName: 'm1', boot: 1n, memory: budget.forMember('a/m1'), calls }
   server = new CallServer(member as never, { now: () => 1_800_000_000_123 })
@@ -125,7 +125,7 @@ test('a response that the edge never fetches is dropped', async () => {
 test('an unfetched response is dropped early if other callers need the memory', async () => {
   const deferred = await deferLarge(10 * MiB)
   await vi.advanceTimersByTimeAsync(STALLED_MS)
-  expect(budget.open(OWNER).tryResize(55 * MiB)).toBe(true)
+  expect(budget.open(ACCOUNT).tryResize(55 * MiB)).toBe(true)
   expect((await next(deferred, 10 * MiB))?.unknown).toBe(true)
 })
 
@@ -137,7 +137,7 @@ test('a response stays charged while it is sent, until the edge cancels or stall
 
   const stalled = await post([nextOf(await deferLarge(10 * MiB))], 10 * MiB)
   await vi.advanceTimersByTimeAsync(STALLED_MS)
-  expect(budget.open(OWNER).tryResize(55 * MiB)).toBe(true)
+  expect(budget.open(ACCOUNT).tryResize(55 * MiB)).toBe(true)
   await expect(stalled.arrayBuffer()).rejects.toThrow('evicted')
 })
 

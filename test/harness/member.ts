@@ -1,5 +1,5 @@
 /** A handle that lets a test call one member, inject faults into it and inspect its state. */
-import { ANONYMOUS_OWNER } from '../../src/base/accounts.ts'
+import { ANONYMOUS_ACCOUNT } from '../../src/base/accounts.ts'
 import { CALL_OVERHEAD_BYTES } from '../../src/limits.ts'
 import type { Engine } from '../../src/member/engine/engine.ts'
 import type { Member, WatchOptions } from '../../src/member/index.ts'
@@ -270,7 +270,7 @@ export class ClusterMember {
    */
   fillMemory(): () => void {
     const { memory } = this.instance
-    const reservation = memory.open({ ...ANONYMOUS_OWNER, principal: 'others' })
+    const reservation = memory.open({ ...ANONYMOUS_ACCOUNT, name: 'others' })
     // The anonymous pool has 7/8 of the budget. This leaves 1% of the budget in it.
     reservation.resize((7 / 8 - 1 / 100) * memory.limit)
     return () => reservation.release()

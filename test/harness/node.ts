@@ -1,6 +1,6 @@
 /** A simulated Durable Object: its storage, clock and alarm, and the member that runs in it. */
 
-import { MEMBERS_OWNER } from '../../src/base/accounts.ts'
+import { MEMBERS_ACCOUNT } from '../../src/base/accounts.ts'
 import { MemoryBudget } from '../../src/base/memory-budget.ts'
 import { LEASE_CLOCK_STEP_MS, MEMORY_BUDGET_BYTES } from '../../src/limits.ts'
 import { RESTART_REASON } from '../../src/member/api/status.ts'
@@ -400,9 +400,9 @@ export class SimNode {
     const memory = new MemoryBudget(this.memoryBytes, clock).forMember(this.object)
     const { open } = memory
     const own: Reservation[] = []
-    memory.open = (owner, onEvict) => {
-      const reservation = open(owner, onEvict)
-      if (owner === MEMBERS_OWNER) own.push(reservation)
+    memory.open = (account, onEvict) => {
+      const reservation = open(account, onEvict)
+      if (account === MEMBERS_ACCOUNT) own.push(reservation)
       return reservation
     }
     this.callerBytes = () => own.reduce((used, { bytes }) => used - bytes, memory.used)

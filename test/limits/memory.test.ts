@@ -147,7 +147,7 @@ test.each([limits.MIN_MEMORY_BUDGET_BYTES, limits.MEMORY_BUDGET_BYTES])(
   (budget) => {
     const response = limits.RESPONSE_COPIES * limits.MAX_RESPONSE_SHARE * budget
     for (const bytes of [response, limits.RESTORE_MEMORY_BYTES, limits.BACKUP_MEMORY_BYTES]) {
-      const reservation = testBudget(budget).open({ pool: 'a', principal: 'ann' })
+      const reservation = testBudget(budget).open({ pool: 'a', name: 'ann' })
       expect(reservation.tryResize(Math.floor(bytes))).toBe(true)
     }
   },

@@ -316,8 +316,8 @@ export const BUGS: readonly Bug[] = [
       {
         file: 'member/sleep/sleep-protocol.ts',
         find: `    this.stop()
-    this.#owner.beforeSleep(reason)`,
-        replace: '    this.#owner.beforeSleep(reason)',
+    this.#parent.beforeSleep(reason)`,
+        replace: '    this.#parent.beforeSleep(reason)',
       },
       {
         file: 'member/sleep/sleep-protocol.ts',
@@ -380,8 +380,8 @@ export const BUGS: readonly Bug[] = [
     'never update the sent revision in a stream’s attachment',
     20,
     'member/watch/stream.ts',
-    '    this.#sent = this.#owner.hub.syncedRevision\n',
-    '    if (this.#sent === 0) this.#sent = this.#owner.hub.syncedRevision\n',
+    '    this.#sent = this.#parent.hub.syncedRevision\n',
+    '    if (this.#sent === 0) this.#sent = this.#parent.hub.syncedRevision\n',
   ),
   bug(
     'lose the position of an unsynced watch',

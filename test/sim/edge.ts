@@ -17,8 +17,8 @@ const BLOB_BYTES = 32 * 1024
 export const edge: Edge = {
   async snapshot(client) {
     const chunks: Uint8Array[] = []
-    const account = { memory: testBudget(), owner: { pool: DEFAULT_CLUSTER, principal: '' } }
-    const backup = await openBackup({ call: client }, callOptions(new Headers()), account)
+    const budget = { memory: testBudget(), account: { pool: DEFAULT_CLUSTER, name: '' } }
+    const backup = await openBackup({ call: client }, callOptions(new Headers()), budget)
     for await (const chunk of backup.chunks(BLOB_BYTES)) chunks.push(chunk)
     return concat(chunks)
   },

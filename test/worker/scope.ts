@@ -1,6 +1,6 @@
 /** Call contexts for tests that enter the edge below its HTTP router. */
 
-import { ANONYMOUS_OWNER } from '../../src/base/accounts.ts'
+import { ANONYMOUS_ACCOUNT } from '../../src/base/accounts.ts'
 import { MemoryBudget } from '../../src/base/memory-budget.ts'
 import { MEMORY_BUDGET_BYTES } from '../../src/limits.ts'
 import type { CallContext, EdgePorts } from '../../src/worker/context/context.ts'
@@ -38,7 +38,7 @@ export function testContext<E extends object>(
     subrequests: new Subrequests(env),
     timers: undefined,
     memory: testBudget(),
-    owner: ANONYMOUS_OWNER,
+    account: ANONYMOUS_ACCOUNT,
     options: DEFAULT_OPTIONS,
     ...overrides,
   }

@@ -1,11 +1,11 @@
 /** The entry point for etcd API calls on a member. */
 
-import { userOwner } from '../../base/accounts.ts'
+import { userAccount } from '../../base/accounts.ts'
 import { EMPTY } from '../../base/bytes.ts'
 import { assertNever } from '../../base/invariant.ts'
 import { clusterOfPrefix } from '../../cluster/names.ts'
 import { Code, Errors, EtcdError } from '../../errors/index.ts'
-import { accountOf } from '../../etcd/call-owner.ts'
+import { accountOf } from '../../etcd/call-account.ts'
 import * as convert from '../../etcd/convert.ts'
 import { hasFlag, type MethodOf, methodSpec, type Route } from '../../etcd/methods.ts'
 import { ADMISSION_RESPONSE_BYTES, MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
@@ -264,14 +264,17 @@ export class CallDispatcher {
   /** See `Call.is_admission`. The read is charged to the user, whom the edge does not know yet. */
   #rangeAsAdmission(body: Uint8Array, call: Call, reply: Reply): void {
     const { access, key } = this.#engine
-    const { pool, principal } = userOwner(clusterOfPrefix(key), access.userNameOrEmpty(call))
+    const { pool, name: accountName } = userAccount(
+      clusterOfPrefix(key),
+      access.userNameOrEmpty(call),
+    )
     const ifSmall: Reply = (response) =>
       reply(
         response.next?.length || (response.body?.length ?? 0) > ADMISSION_RESPONSE_BYTES
           ? {}
           : response,
       )
-    const asUser = { ...call, accountPool: pool, accountPrincipal: principal }
+    const asUser = { ...call, accountPool: pool, accountName: accountName }
     this.#readCalls.range(body, asUser, Object.assign(ifSmall, reply))
   }
 
@@ -321,7 +324,7 @@ export class CallDispatcher {
       fail: (error) => reply(errorResponse(error)),
       deadline: this.#deadline(call),
       queued: reply.queued,
-      owner: accountOf(call),
+      account: accountOf(call),
     })
   }
 }

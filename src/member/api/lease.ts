@@ -4,7 +4,7 @@ import { concat, EMPTY } from '../../base/bytes.ts'
 import { assertNever } from '../../base/invariant.ts'
 import { rowCost } from '../../base/sql.ts'
 import { Errors, type EtcdError } from '../../errors/index.ts'
-import { accountOf } from '../../etcd/call-owner.ts'
+import { accountOf } from '../../etcd/call-account.ts'
 import { encode } from '../../etcd/codec.ts'
 import * as convert from '../../etcd/convert.ts'
 import type { MethodOf } from '../../etcd/methods.ts'
@@ -168,7 +168,7 @@ export class LeaseCalls {
       deadline: this.#context.deadline(call),
       working: reply.working,
       queued: reply.queued,
-      owner: accountOf(call),
+      account: accountOf(call),
       long: true,
     })
   }

@@ -3,7 +3,7 @@ import { ANONYMOUS_PRINCIPAL } from '../../auth/index.ts'
 import { EMPTY } from '../../base/bytes.ts'
 import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { type CachedCopy, decodeCachedCopy, withCacheStatus } from '../../etcd/cache.ts'
-import { accountOf } from '../../etcd/call-owner.ts'
+import { accountOf } from '../../etcd/call-account.ts'
 import { decode, encode } from '../../etcd/codec.ts'
 import * as convert from '../../etcd/convert.ts'
 import { decodeHistory, decodeRollback, encodeHistoryResponse } from '../../etcd/history.ts'
@@ -133,7 +133,7 @@ export class ReadCalls {
       if (error instanceof EtcdError) return
       throw error
     }
-    const shed = this.#refreshLimit.admit(accountOf(call).principal)
+    const shed = this.#refreshLimit.admit(accountOf(call).name)
     if (shed !== null) throw shed
   }
 
@@ -175,7 +175,7 @@ export class ReadCalls {
     const { prefix } = decode('GetSchemaRequest', body)
     this.whenReadable(call, true, reply, () => {
       const principal = this.#engine.access.identify(call) ?? ANONYMOUS_PRINCIPAL
-      const response = getSchema(this.#engine, principal, accountOf(call).principal, prefix)
+      const response = getSchema(this.#engine, principal, accountOf(call).name, prefix)
       reply({ body: encode('GetSchemaResponse', { header: this.#context.header(), ...response }) })
     })
   }
@@ -248,7 +248,7 @@ export class ReadCalls {
       deadline: this.#context.deadline(call),
       working: reply.working,
       queued: reply.queued,
-      owner: accountOf(call),
+      account: accountOf(call),
       long: request.rangeEnd.length > 0 && !request.countOnly && !isPageable(request),
     })
   }
@@ -272,7 +272,7 @@ export class ReadCalls {
         fail,
         deadline: this.#context.deadline(call),
         queued: reply.queued,
-        owner: accountOf(call),
+        account: accountOf(call),
         long: true,
         isContinuation: true,
       }),
@@ -350,7 +350,7 @@ export class ReadCalls {
       deadline: this.#context.deadline(call),
       working: reply.working,
       queued: reply.queued,
-      owner: accountOf(call),
+      account: accountOf(call),
     })
   }
 
@@ -372,7 +372,7 @@ function checkRestored(schemas: Schemas, dryRun: WriteResponse, call: Call): Etc
   const events = dryRun.kind === 'rollback' ? dryRun.events : []
   return schemas.checkPuts(
     events.flatMap(({ kv, deleted }) => (deleted ? [] : { ...kv, isRestored: true })),
-    accountOf(call).principal,
+    accountOf(call).name,
   )
 }
 

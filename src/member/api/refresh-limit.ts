@@ -25,7 +25,7 @@ const MAX_DEBT_SHARE = 1 / 10
 const SWEEP_MS = 5000
 
 /** A token bucket that holds one second's worth of tokens. Times are in milliseconds. */
-interface Account {
+interface Usage {
   tokens: number
   refilledAt: number
   /** The latest time at which a shed reader was told to return. */
@@ -36,7 +36,7 @@ export class RefreshLimit {
   readonly #clock: { now(): number }
   readonly #perSecond: number
   readonly #total: FairRateLimit
-  readonly #accounts = new Map<string, Account>()
+  readonly #accounts = new Map<string, Usage>()
   #sweptAt = 0
 
   constructor(clock: { now(): number }, perSecond = MAX_REFRESHES_PER_SECOND) {
@@ -46,39 +46,39 @@ export class RefreshLimit {
   }
 
   /** Counts a refresh. Returns the error to shed it with, or null to serve it. */
-  admit(principal: string): EtcdError | null {
+  admit(accountName: string): EtcdError | null {
     const now = this.#clock.now()
-    const account = this.#account(principal, now)
-    if (account.tokens >= 1) {
-      account.tokens--
-      return this.#total.tryTake(principal) ? null : Errors.refreshShed(RETRY_AFTER_MS)
+    const usage = this.#usage(accountName, now)
+    if (usage.tokens >= 1) {
+      usage.tokens--
+      return this.#total.tryTake(accountName) ? null : Errors.refreshShed(RETRY_AFTER_MS)
     }
-    account.tokens = Math.max(-MAX_DEBT_SHARE * this.#perSecond, account.tokens - SHED_TOKENS)
+    usage.tokens = Math.max(-MAX_DEBT_SHARE * this.#perSecond, usage.tokens - SHED_TOKENS)
     const slot =
-      Math.max(account.lastSlot, now + RETRY_AFTER_MS) + 1000 / (RETURN_SHARE * this.#perSecond)
-    account.lastSlot = Math.min(slot, now + MAX_REFRESH_DELAY_MS)
-    return Errors.tooManyRefreshes(this.#perSecond, Math.ceil(account.lastSlot - now))
+      Math.max(usage.lastSlot, now + RETRY_AFTER_MS) + 1000 / (RETURN_SHARE * this.#perSecond)
+    usage.lastSlot = Math.min(slot, now + MAX_REFRESH_DELAY_MS)
+    return Errors.tooManyRefreshes(this.#perSecond, Math.ceil(usage.lastSlot - now))
   }
 
-  #account(principal: string, now: number): Account {
+  #usage(accountName: string, now: number): Usage {
     if (Math.abs(now - this.#sweptAt) >= SWEEP_MS) this.#sweep(now)
     const perSecond = this.#perSecond
-    const account = this.#accounts.get(principal) ?? {
+    const usage = this.#accounts.get(accountName) ?? {
       tokens: perSecond,
       refilledAt: now,
       lastSlot: 0,
     }
-    const seconds = Math.max(0, now - account.refilledAt) / 1000
-    account.tokens = Math.min(perSecond, account.tokens + seconds * perSecond)
-    account.refilledAt = now
-    this.#accounts.set(principal, account)
-    return account
+    const seconds = Math.max(0, now - usage.refilledAt) / 1000
+    usage.tokens = Math.min(perSecond, usage.tokens + seconds * perSecond)
+    usage.refilledAt = now
+    this.#accounts.set(accountName, usage)
+    return usage
   }
 
   /** Forgets the idle accounts. Their slots have gone unused, so their readers have stopped. */
   #sweep(now: number): void {
     this.#sweptAt = now
-    for (const [principal, { refilledAt }] of this.#accounts)
-      if (Math.abs(now - refilledAt) >= SWEEP_MS) this.#accounts.delete(principal)
+    for (const [accountName, { refilledAt }] of this.#accounts)
+      if (Math.abs(now - refilledAt) >= SWEEP_MS) this.#accounts.delete(accountName)
   }
 }

@@ -4,7 +4,7 @@ import { EMPTY } from '../../base/bytes.ts'
 import { FairRateLimit } from '../../base/fair-rate-limit.ts'
 import { assertNever } from '../../base/invariant.ts'
 import { Errors } from '../../errors/index.ts'
-import { accountOf } from '../../etcd/call-owner.ts'
+import { accountOf } from '../../etcd/call-account.ts'
 import { decode, encode, type Messages } from '../../etcd/codec.ts'
 import type { MethodOf } from '../../etcd/methods.ts'
 import { MAX_REPORTS_PER_SECOND, MAX_ROLLOUT_BYTES, MAX_ROLLOUT_FIELDS } from '../../limits.ts'
@@ -172,12 +172,12 @@ export class RolloutCalls {
         rolloutDriver.add(rollout, { ...report, outcome: 'denied' })
     }
     throwIfDenied(permission)
-    const account = accountOf(call).principal
-    if (!this.#rateLimit.tryTake(account)) throw Errors.tooManyRequests()
+    const accountName = accountOf(call).name
+    if (!this.#rateLimit.tryTake(accountName)) throw Errors.tooManyRequests()
     const rejections = request.rejections.slice(0, MAX_ROLLOUT_FIELDS)
     if (id === 0) {
-      this.#rateLimit.take(account, REJECTION_COST * rejections.length)
-      for (const rejection of rejections) this.#rejections.add(prefix, rejection, account)
+      this.#rateLimit.take(accountName, REJECTION_COST * rejections.length)
+      for (const rejection of rejections) this.#rejections.add(prefix, rejection, accountName)
     }
     const outcome = OUTCOMES[request.outcome]
     if (rollout?.step === request.step && outcome !== undefined) {

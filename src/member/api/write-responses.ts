@@ -1,7 +1,7 @@
 /** Responds to writes once they have been applied, by this attempt or an earlier one. */
 
 import { type AuthResult, issuesToken } from '../../auth/index.ts'
-import { MEMBERS_OWNER } from '../../base/accounts.ts'
+import { MEMBERS_ACCOUNT } from '../../base/accounts.ts'
 import { Code, Errors, type EtcdError } from '../../errors/index.ts'
 import { encode } from '../../etcd/codec.ts'
 import type { Header } from '../../etcd/convert.ts'
@@ -91,7 +91,7 @@ export class WriteResponses {
         queued: () => {
           for (const r of write.replies) r.queued?.()
         },
-        owner: write.owner ?? MEMBERS_OWNER,
+        account: write.account ?? MEMBERS_ACCOUNT,
       })
     if (request.kind !== 'compaction' || !request.physical) {
       respond()
@@ -155,7 +155,7 @@ export class WriteResponses {
       queued: () => {
         for (const r of write.replies) r.queued?.()
       },
-      owner: write.owner ?? MEMBERS_OWNER,
+      account: write.account ?? MEMBERS_ACCOUNT,
     })
   }
 

@@ -2,7 +2,7 @@
 
 import { ANONYMOUS_PRINCIPAL, AuthResult, type Principal } from '../../auth/index.ts'
 import { Errors, type EtcdError } from '../../errors/index.ts'
-import { accountOf } from '../../etcd/call-owner.ts'
+import { accountOf } from '../../etcd/call-account.ts'
 import { MAX_APPLY_LAG, MAX_SCAN_ROWS, MAX_USER_KEY_BYTES } from '../../limits.ts'
 import { type RecentEntry, resultToError, shapeOf, type WriteShape } from '../../mvcc/index.ts'
 import type { Clock } from '../../ports.ts'
@@ -79,10 +79,10 @@ export class WriteCalls {
     if (recent === null && engine.quota.rejectIfFull(request, reply)) return
     const denial = checkPermission(engine, call, id, principal, request)
     const isDuplicate = recent !== null || engine.writes.get(id) !== undefined
-    const owner = accountOf(call)
+    const account = accountOf(call)
     let rejection = denial ?? checkFormat(engine, method)
     if (rejection === null && !isDuplicate && isRolloutRequest(request))
-      rejection = checkRollout(engine, request, owner.principal, principal)
+      rejection = checkRollout(engine, request, account.name, principal)
     if (rejection === null && !isDuplicate && !isStateRequest(request)) {
       const shape = shapeOf(request)
       if (shape.limited.length > 0 && scannedRows === undefined) {
@@ -94,7 +94,7 @@ export class WriteCalls {
       if (!mayPutKeys(engine, principal, shape)) rejection = Errors.keyTooLong()
       else if (shape.putsRolloutKey) rejection = Errors.reservedKey()
       else if ((scannedRows ?? 0) > MAX_SCAN_ROWS) rejection = Errors.scanTooLarge()
-      else rejection = engine.schemas.checkWrite(request, owner.principal, principal)
+      else rejection = engine.schemas.checkWrite(request, account.name, principal)
     }
     const confirm = (onError: Reply): void =>
       this.#context.read({ timeoutMs: call.timeoutMs ?? 0 }, true, onError, () =>
@@ -107,7 +107,7 @@ export class WriteCalls {
       confirm(reply)
       return
     }
-    if (!engine.writeRate.tryAdmit(request, owner.principal, isDuplicate)) {
+    if (!engine.writeRate.tryAdmit(request, account.name, isDuplicate)) {
       // An earlier attempt may be in an entry that this member has not applied yet.
       if (call.retry && !isConfirmed && !isDuplicate)
         confirm((error) => reply({ ...error, unknown: true }))
@@ -121,7 +121,7 @@ export class WriteCalls {
       method,
       body,
       principal,
-      owner,
+      account,
       ...(call.waits ? { waits: call.waits } : {}),
       request,
       time: this.#clock.now(),
@@ -159,7 +159,7 @@ export class WriteCalls {
       deadline,
       queued: reply.queued,
       isUrgent: true,
-      owner: accountOf(call),
+      account: accountOf(call),
     })
   }
 
@@ -221,11 +221,11 @@ function checkPermission(
 function checkRollout(
   { rollouts, schemas }: Engine,
   request: RolloutRequest,
-  account: string,
+  accountName: string,
   principal: Principal | null,
 ): EtcdError | null {
   const result = rollouts.check(request, principal ?? ANONYMOUS_PRINCIPAL)
-  return resultToError(result) ?? schemas.checkPuts(rollouts.putsOf(request), account)
+  return resultToError(result) ?? schemas.checkPuts(rollouts.putsOf(request), accountName)
 }
 
 /** Returns an error if the cluster's format has no log entry for the method. */

@@ -17,7 +17,7 @@ interface CompactionWaiter {
   readonly working: (() => void) | undefined
 }
 
-export interface PhysicalOwner {
+export interface PhysicalParent {
   /** Runs `fn` as one turn. */
   turn(fn: () => void): void
   /**
@@ -31,7 +31,7 @@ export interface PhysicalOwner {
 export class PhysicalCompaction {
   readonly #store: Store
   readonly #clock: Clock
-  readonly #owner: PhysicalOwner
+  readonly #parent: PhysicalParent
   #waiters: CompactionWaiter[] = []
   #timer: Timer | null = null
   /** True if the last slice could delete nothing because a read or snapshot still pins the rows. */
@@ -45,10 +45,10 @@ export class PhysicalCompaction {
    */
   readonly #unknownPinsUntil: number
 
-  constructor(store: Store, clock: Clock, owner: PhysicalOwner) {
+  constructor(store: Store, clock: Clock, parent: PhysicalParent) {
     this.#store = store
     this.#clock = clock
-    this.#owner = owner
+    this.#parent = parent
     // A member with an empty store had no readers, and therefore no pins.
     this.#unknownPinsUntil =
       store.appliedIndex === 0 ? Number.NEGATIVE_INFINITY : clock.now() + COMPACTION_GRACE_MS
@@ -116,7 +116,7 @@ export class PhysicalCompaction {
     if (asleep && !this.busy && now - this.#lastAttemptAt < COMPACTION_GRACE_MS / 2) return
     if (!this.#blocked) this.#startedAt ??= now
     this.#timer = this.#clock.setTimer(this.#pause, () =>
-      this.#owner.turn(() => {
+      this.#parent.turn(() => {
         this.#timer = null
         if (!this.#store.isWritable) return
         const now = this.#clock.now()
@@ -126,7 +126,7 @@ export class PhysicalCompaction {
         if (this.#blocked) this.#startedAt = null
         else this.#startedAt ??= now
         if (this.done && this.#startedAt !== null) {
-          this.#owner.onFinished(this.#store.compactRevision, now - this.#startedAt)
+          this.#parent.onFinished(this.#store.compactRevision, now - this.#startedAt)
           this.#startedAt = null
         }
         this.#notifyWaiters()

@@ -3,7 +3,7 @@
  * runs one. See docs/internals/rollouts.md.
  */
 import { ANONYMOUS_PRINCIPAL } from '../../auth/index.ts'
-import { userOwner } from '../../base/accounts.ts'
+import { userAccount } from '../../base/accounts.ts'
 import { concat } from '../../base/bytes.ts'
 import type { Membership } from '../../cluster/membership.ts'
 import { encode } from '../../etcd/codec.ts'
@@ -160,7 +160,7 @@ export class RolloutDriver {
   #stepOf(rollout: Running): Step {
     const step = this.#steps.get(rollout) ?? {
       rollout,
-      memory: this.#ports.memory.open(userOwner(this.#host.identity.clusterName, rollout.user)),
+      memory: this.#ports.memory.open(userAccount(this.#host.identity.clusterName, rollout.user)),
       ...{ tally: null, judgedAt: 0, dueAt: 0, saveAt: NEVER, isProposing: false, retryMs: 0 },
     }
     this.#steps.set(rollout, step)

@@ -54,7 +54,7 @@ interface BootstrapConfig extends Partial<Pick<EngineOptions, 'machine'>> {
 }
 
 /** The parts of the object (member.ts) that bootstrapping depends on. */
-export interface BootstrapOwner {
+export interface BootstrapParent {
   /** Null if the object is uninitialized or has been removed. */
   readonly engine: Engine | null
   /** The error that a removed member returns, or null if the object has not been removed. */
@@ -74,20 +74,20 @@ export class Bootstrap {
   readonly #startedAt: number
   /** The highest format that this code supports. */
   readonly #maxFormat: number
-  readonly #owner: BootstrapOwner
+  readonly #parent: BootstrapParent
   readonly #staging: RestoreStaging
   readonly #introducing = new Set<MemberId>()
   /** Generated on first use, and 0 until then. */
   #incarnation = 0n
   #creating = false
 
-  constructor(ports: Ports, config: BootstrapConfig, maxFormat: number, owner: BootstrapOwner) {
+  constructor(ports: Ports, config: BootstrapConfig, maxFormat: number, parent: BootstrapParent) {
     this.#ports = ports
     this.#maxFormat = maxFormat
     this.#config = config
     this.#startedAt = ports.clock.now()
-    this.#owner = owner
-    this.#staging = new RestoreStaging(ports, (fn) => owner.turn(fn))
+    this.#parent = parent
+    this.#staging = new RestoreStaging(ports, (fn) => parent.turn(fn))
   }
 
   /** Whether the object is currently creating a cluster. */
@@ -108,7 +108,7 @@ export class Bootstrap {
   create(body: Uint8Array, reply: (response: CallResponse) => void): void {
     replyOnError(reply, () => {
       const request = decodeMessage(quorate.member.CreateRequest, body)
-      const { engine } = this.#owner
+      const { engine } = this.#parent
       if (engine !== null) this.#respondAlreadyCreated(engine, request, reply)
       else this.#startCreation(request, reply)
     })
@@ -146,11 +146,11 @@ export class Bootstrap {
     }
     this.#creating = true
     probeInitialMembers(this.#ports, request, this.#maxFormat, this.#maxAbsent(request), (format) =>
-      this.#owner.turn(() => {
+      this.#parent.turn(() => {
         this.#creating = false
         if (format instanceof EtcdError) reply(errorResponse(format))
         else if (request.pinnedTo) reply(this.#pin(request.pinnedTo))
-        else if (this.#owner.engine !== null) reply({})
+        else if (this.#parent.engine !== null) reply({})
         else if (request.restored) this.#createCluster(request, format, reply)
         else {
           this.#creating = true
@@ -165,9 +165,9 @@ export class Bootstrap {
 
   /** Records the default cluster's jurisdiction. The other initial members are uninitialized. */
   #pin(jurisdiction: string): CallResponse {
-    if (this.#owner.engine !== null || this.#owner.removalError !== null)
+    if (this.#parent.engine !== null || this.#parent.removalError !== null)
       return errorResponse(Errors.jurisdictionChanged(''))
-    this.#owner.pin(jurisdiction)
+    this.#parent.pin(jurisdiction)
     return {}
   }
 
@@ -190,7 +190,7 @@ export class Bootstrap {
     format: number,
     reply: (response: CallResponse) => void,
   ): void {
-    const { removalError } = this.#owner
+    const { removalError } = this.#parent
     if (removalError !== null) {
       reply(errorResponse(removalError))
       return
@@ -208,7 +208,7 @@ export class Bootstrap {
       initRestoredStorage(this.#ports, initial, restored.flags ?? {})
     } else initStorage(this.#ports.sql, initial.identity, initial.membership, initial.conf)
     this.#logCreated(initial.identity, initial.membership)
-    this.#owner.startEngine()
+    this.#parent.startEngine()
     this.#introduceRemaining(reply)
   }
 
@@ -217,7 +217,7 @@ export class Bootstrap {
    * restored, but a retry of the first step still succeeds after the restore has completed.
    */
   restore(body: Uint8Array): CallResponse {
-    const { engine } = this.#owner
+    const { engine } = this.#parent
     if (engine !== null) return this.#respondAlreadyRestored(engine, body)
     if (this.#creating) return errorResponse(Errors.uninitialized('the cluster is being created'))
     return this.#staging.step(body)
@@ -251,7 +251,7 @@ export class Bootstrap {
    * election so that the first write does not have to wait for one.
    */
   #introduceRemaining(reply?: (response: CallResponse) => void): void {
-    const { engine } = this.#owner
+    const { engine } = this.#parent
     if (engine === null || !engine.identity.creator) return
     const others = engine.roster.unseen
     let failure = ''
@@ -263,7 +263,7 @@ export class Bootstrap {
     for (const peer of others) {
       this.#introducing.add(peer.id)
       this.#introduce(engine, peer, (outcome) =>
-        this.#owner.turn(() => {
+        this.#parent.turn(() => {
           this.#onIntroduced(peer, outcome)
           if (outcome !== 'introduced')
             failure = `quorate: initial member ${peer.name} ${FAILURES[outcome]}`
@@ -294,17 +294,17 @@ export class Bootstrap {
     const storage = loadInitialMemberStorages(sql).get(peer.id) ?? 0n
     const retry = (): void => {
       if (!roster.unseen.some(({ id }) => id === peer.id)) done('introduced')
-      else if (attemptsLeft <= 1 || this.#owner.engine !== engine) done('unreachable')
+      else if (attemptsLeft <= 1 || this.#parent.engine !== engine) done('unreachable')
       else this.#introduce(engine, peer, done, attemptsLeft - 1)
     }
     introduce(this.#ports, identity, membership, conf, peer, { storage }, (response) => {
       const reportedStorage = response?.storage ?? null
       if (response?.rejection === '') done('introduced')
-      else if (this.#owner.engine !== engine) done('unreachable')
+      else if (this.#parent.engine !== engine) done('unreachable')
       else if (reportedStorage === null) clock.setTimer(INTRODUCE_RETRY_MS, retry)
       else if (storage !== 0n || roster.isKnown(peer.id)) done('lost')
       else {
-        this.#owner.turn(() =>
+        this.#parent.turn(() =>
           saveInitialMemberStorages(
             sql,
             loadInitialMemberStorages(sql).set(peer.id, toU64(reportedStorage)),
@@ -322,7 +322,7 @@ export class Bootstrap {
    */
   #onIntroduced(peer: MemberInfo, outcome: IntroductionResult): void {
     this.#introducing.delete(peer.id)
-    if (outcome !== 'unreachable') this.#owner.engine?.roster.markKnown(peer.id)
+    if (outcome !== 'unreachable') this.#parent.engine?.roster.markKnown(peer.id)
     if (outcome === 'lost') this.onUninitializedPeer(peer, true)
   }
 
@@ -347,7 +347,7 @@ export class Bootstrap {
       return { rejection: e.message }
     }
     const { identity, membership, conf } = initial
-    const { engine } = this.#owner
+    const { engine } = this.#parent
     if (engine !== null) {
       const same =
         engine.identity.cluster === identity.cluster && engine.identity.id === identity.id
@@ -367,7 +367,7 @@ export class Bootstrap {
     }
     initStorage(this.#ports.sql, identity, membership, conf)
     this.#logCreated(identity, membership)
-    this.#owner.startEngine()
+    this.#parent.startEngine()
     return {}
   }
 
@@ -397,7 +397,7 @@ export class Bootstrap {
    * out of the cluster until it is replaced under a new ID.
    */
   onUninitializedPeer(peer: MemberInfo, known: boolean): void {
-    const { engine } = this.#owner
+    const { engine } = this.#parent
     if (engine === null) return
     if (known) {
       engine.counters.lost.add(peer.id)
@@ -411,7 +411,7 @@ export class Bootstrap {
       return
     this.#introducing.add(peer.id)
     this.#introduce(engine, peer, (outcome) =>
-      this.#owner.turn(() => this.#onIntroduced(peer, outcome)),
+      this.#parent.turn(() => this.#onIntroduced(peer, outcome)),
     )
   }
 }

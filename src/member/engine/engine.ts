@@ -82,7 +82,7 @@ import type { Watches } from '../watch/streams.ts'
 import type { Consensus } from './consensus.ts'
 import { PeerInbox } from './inbox.ts'
 import { applyMembershipEntry, onMembershipChange } from './membership-change.ts'
-import { type EngineOptions, type EngineOwner, withDefaults } from './options.ts'
+import { type EngineOptions, type EngineParent, withDefaults } from './options.ts'
 import { TickTimer } from './tick-timer.ts'
 import { openAccess, openConsensus, openPeers, openPhysical, openWatches } from './wiring.ts'
 import { WorkingMemory } from './working-memory.ts'
@@ -134,7 +134,7 @@ export class Engine {
   readonly sleeper: Sleeper
   readonly inbox: PeerInbox
   readonly #ports: Ports
-  readonly #owner: EngineOwner
+  readonly #parent: EngineParent
   readonly #options: EngineOptions
   readonly applier: Applier
   readonly safeMode: SafeMode
@@ -155,9 +155,9 @@ export class Engine {
   #isCurrent = false
   readonly #logAtStart: { readonly index: LogIndex; readonly term: Term }
 
-  constructor(ports: Ports, owner: EngineOwner, options: Partial<EngineOptions> = {}) {
+  constructor(ports: Ports, parent: EngineParent, options: Partial<EngineOptions> = {}) {
     this.#ports = ports
-    this.#owner = owner
+    this.#parent = parent
     this.#options = withDefaults(options)
     const { sql } = ports
     this.identity = loadIdentity(sql)
@@ -206,7 +206,7 @@ export class Engine {
     this.colos = new Colos(this, ports.locator)
     this.events = new Events(this, ports)
     this.applier = new Applier(this.store, this, (...change) =>
-      applyMembershipEntry(this, owner, ...change),
+      applyMembershipEntry(this, parent, ...change),
     )
     this.proposer = new Proposer(this, this.applier, this.forwards, ports)
     this.catchUp = new CatchUp(this, ports, this.applier)
@@ -223,7 +223,7 @@ export class Engine {
     this.selfHosted = new SelfHosted(this, ports.random, this.#options.machine)
     this.removalNotices = new RemovalNotices(this, ports, this.#options.tickMs)
     this.campaignTimer = new CampaignTimer(this, ports.random)
-    this.inbox = new PeerInbox(this, owner, this.format, this.forwards, this.#logger)
+    this.inbox = new PeerInbox(this, parent, this.format, this.forwards, this.#logger)
     this.#tickTimer = new TickTimer(ports.clock, this.#options.tickMs)
     this.#parts = this.#listParts()
     this.#safeModeParts = new Parts([this.jobs, this.hashes, this.peers])
@@ -418,7 +418,7 @@ export class Engine {
 
   /** Runs `fn` as a turn, unless the engine has stopped. */
   turn(fn: () => void): void {
-    if (!this.#stopped) this.#owner.turn(fn)
+    if (!this.#stopped) this.#parent.turn(fn)
   }
 
   readonly logLine: LogLine = (level, event, fields) => {

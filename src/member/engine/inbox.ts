@@ -20,7 +20,7 @@ import {
 } from '../storage/peer-codec.ts'
 import type { Logger } from '../turn/logger.ts'
 import type { Engine } from './engine.ts'
-import type { EngineOwner } from './options.ts'
+import type { EngineParent } from './options.ts'
 
 /** The rejection sent to a removed peer. */
 const REMOVED = 'removed'
@@ -33,20 +33,20 @@ const IN_SAFE_MODE = 'safe mode'
  */
 export class PeerInbox {
   readonly #host: Engine
-  readonly #owner: Pick<EngineOwner, 'onUninitializedPeer' | 'onRemoved'>
+  readonly #parent: Pick<EngineParent, 'onUninitializedPeer' | 'onRemoved'>
   readonly #format: ClusterFormat
   readonly #forwards: Forwards
   readonly #logger: Logger
 
   constructor(
     host: Engine,
-    owner: Pick<EngineOwner, 'onUninitializedPeer' | 'onRemoved'>,
+    parent: Pick<EngineParent, 'onUninitializedPeer' | 'onRemoved'>,
     format: ClusterFormat,
     forwards: Forwards,
     logger: Logger,
   ) {
     this.#host = host
-    this.#owner = owner
+    this.#parent = parent
     this.#format = format
     this.#forwards = forwards
     this.#logger = logger
@@ -108,7 +108,7 @@ export class PeerInbox {
     }
     const from = memberId(toU64(batch.from))
     if (batch.removal) {
-      this.#owner.onRemoved(batch.removal)
+      this.#parent.onRemoved(batch.removal)
       return () => PeerResponse.encode(this.#format.fields).finish()
     }
     const { safeMode } = this.#host
@@ -179,24 +179,24 @@ export class PeerInbox {
       const peer = this.#host.roster.get(from)
       if (peer?.joining) this.#host.joining.onUninitialized(from, toU64(response.incarnation))
       else if (peer !== undefined)
-        this.#owner.onUninitializedPeer(peer, this.#host.roster.isKnown(from))
+        this.#parent.onUninitializedPeer(peer, this.#host.roster.isKnown(from))
       return
     }
     if (response.rejection) {
       const { removedMember } = response
       if (removedMember?.deleted) {
-        this.#owner.onRemoved('deleted')
+        this.#parent.onRemoved('deleted')
         return
       }
       if (response.removal) {
-        this.#owner.onRemoved(response.removal)
+        this.#parent.onRemoved(response.removal)
         return
       }
       if (removedMember) {
         const { addresses } = removedMember
         // The removed peer's membership may show that this member was removed before it.
         if (addresses && this.#host.roster.isExcludedBy(addresses)) {
-          this.#owner.onRemoved(removedMember)
+          this.#parent.onRemoved(removedMember)
           return
         }
         this.#host.raft.learnCommit(

@@ -4,12 +4,12 @@ import type { RecentEntry } from '../../mvcc/index.ts'
 import { type ConfChange, Role } from '../../raft/index.ts'
 import type { LogIndex, RequestId } from '../../types.ts'
 import type { Engine } from './engine.ts'
-import type { EngineOwner } from './options.ts'
+import type { EngineParent } from './options.ts'
 
 /** Applies a membership change for the applier. Returns 0 on success, or the rejection reason. */
 export function applyMembershipEntry(
   engine: Engine,
-  owner: EngineOwner,
+  parent: EngineParent,
   entry: ConfChange,
   id: RequestId,
   index: LogIndex,
@@ -20,7 +20,7 @@ export function applyMembershipEntry(
   const { reason, removed } = roster.apply(raft, entry, index, before)
   onMembershipChange(engine, members)
   engine.joining.onMembershipChange()
-  if (removed?.id === identity.id) owner.onRemoved(engine.removalProof(identity.cluster))
+  if (removed?.id === identity.id) parent.onRemoved(engine.removalProof(identity.cluster))
   else if (removed !== null) engine.removalNotices.onRemoved(removed)
   engine.changes.onApplied(id, reason)
   return reason

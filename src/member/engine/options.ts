@@ -49,7 +49,7 @@ export interface EngineOptions {
   readonly machine: Machine | null
 }
 
-export interface EngineOwner {
+export interface EngineParent {
   /** Runs `fn` as one turn: a transaction, followed by sending its output. */
   turn(fn: () => void): void
   /** Called when a peer reports that it is uninitialized. */

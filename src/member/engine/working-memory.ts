@@ -2,7 +2,7 @@
  * Charges a member's own memory to the budget. This covers its caches and the buffers that Raft
  * needs to make progress.
  */
-import { MEMBERS_OWNER } from '../../base/accounts.ts'
+import { MEMBERS_ACCOUNT } from '../../base/accounts.ts'
 import { MEMBER_OVERHEAD_BYTES } from '../../limits.ts'
 import type { Memory, Reservation } from '../../ports.ts'
 import type { Part } from '../turn/part.ts'
@@ -36,8 +36,8 @@ export class WorkingMemory implements Part {
     this.#memory = memory
     this.#caches = caches
     this.#holders = holders
-    this.#cached = memory.open(MEMBERS_OWNER, () => this.#clearCaches())
-    this.#held = memory.open(MEMBERS_OWNER)
+    this.#cached = memory.open(MEMBERS_ACCOUNT, () => this.#clearCaches())
+    this.#held = memory.open(MEMBERS_ACCOUNT)
   }
 
   flush(): void {

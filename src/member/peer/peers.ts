@@ -14,7 +14,7 @@ import { ASLEEP, Channel, type ChannelHost, type SentCounts } from './channel.ts
 import type { PeerCounts } from './peer-counts.ts'
 
 /** The parts of the member that peer messaging depends on. */
-export interface PeersOwner {
+export interface PeersParent {
   readonly cluster: ClusterId
   readonly id: MemberId
   readonly boot: BootId
@@ -64,7 +64,7 @@ const UNKNOWN_PEER: Omit<MemberInfo, 'id'> = {
 /** Owns the channels and tracks which of them have something to send. */
 export class Peers implements Part {
   readonly #clock: Clock
-  readonly #owner: PeersOwner
+  readonly #parent: PeersParent
   readonly #host: ChannelHost
   readonly #channels = new Map<MemberId, Channel>()
   readonly #dirty = new Set<Channel>()
@@ -76,28 +76,28 @@ export class Peers implements Part {
 
   constructor(
     { transport, clock, memory }: Pick<Ports, 'transport' | 'clock' | 'memory'>,
-    owner: PeersOwner,
+    parent: PeersParent,
   ) {
     this.#clock = clock
-    this.#owner = owner
+    this.#parent = parent
     const self = this
     this.#host = {
       transport,
       clock,
       memory,
-      id: owner.id,
+      id: parent.id,
       streams: this.#streams,
       sent: this.sent,
       get isInactive() {
-        return owner.asleep || self.#isStopped
+        return parent.asleep || self.#isStopped
       },
       replicaBytes: () => this.#replicaBytes(),
       envelope: (to) => this.envelope(to),
-      leaseMessage: (to) => owner.leaseMessage(to),
+      leaseMessage: (to) => parent.leaseMessage(to),
       deliverLater: (channel) => this.#dirty.add(channel),
-      onResponse: (from, response) => owner.onResponse(from, response),
-      onBatch: (batch) => owner.onBatch(batch),
-      onUnreachable: (id) => owner.onUnreachable(id),
+      onResponse: (from, response) => parent.onResponse(from, response),
+      onBatch: (batch) => parent.onBatch(batch),
+      onUnreachable: (id) => parent.onUnreachable(id),
     }
   }
 
@@ -105,7 +105,7 @@ export class Peers implements Part {
   update(members: readonly MemberInfo[]): void {
     const present = new Set<MemberId>()
     for (const info of members) {
-      if (info.id === this.#owner.id) continue
+      if (info.id === this.#parent.id) continue
       present.add(info.id)
       const channel = this.#channels.get(info.id)
       if (channel === undefined) this.#channels.set(info.id, new Channel(info, this.#host))
@@ -151,7 +151,7 @@ export class Peers implements Part {
    * recently added member, or even the leader.
    */
   addUnknown(id: MemberId): void {
-    if (id === this.#owner.id || this.#channels.has(id)) return
+    if (id === this.#parent.id || this.#channels.has(id)) return
     this.#channels.set(id, new Channel({ ...UNKNOWN_PEER, id }, this.#host))
   }
 
@@ -181,7 +181,7 @@ export class Peers implements Part {
     if (
       m.type === MessageType.App &&
       m.entries.length === 0 &&
-      !this.#owner.hasWaitingClients(m.to)
+      !this.#parent.hasWaitingClients(m.to)
     )
       this.#flushLater()
     else this.#dirty.add(channel)
@@ -202,7 +202,7 @@ export class Peers implements Part {
       this.#commitTimer = false
       for (const channel of this.#channels.values())
         if (channel.hasMessages) this.#dirty.add(channel)
-      this.#owner.wake()
+      this.#parent.wake()
     })
   }
 
@@ -261,16 +261,16 @@ export class Peers implements Part {
 
   /** Returns the fields that every batch carries. */
   envelope(to: MemberId): PeerBatch {
-    const { colo } = this.#owner
+    const { colo } = this.#parent
     return {
       ...(colo === '' ? {} : { colo }),
-      ...this.#owner.formats(),
-      cluster: idToWire(this.#owner.cluster),
-      from: idToWire(this.#owner.id),
+      ...this.#parent.formats(),
+      cluster: idToWire(this.#parent.cluster),
+      from: idToWire(this.#parent.id),
       to: idToWire(to),
-      boot: idToWire(this.#owner.boot),
-      wantsSnapshot: this.#owner.wantsSnapshot,
-      noState: this.#owner.noState,
+      boot: idToWire(this.#parent.boot),
+      wantsSnapshot: this.#parent.wantsSnapshot,
+      noState: this.#parent.noState,
     }
   }
 

@@ -49,7 +49,7 @@ export interface SharedState {
   readonly rollouts: Uint8Array[]
 }
 
-export interface SenderOwner {
+export interface SenderParent {
   /** Runs `fn` as one turn. */
   turn(fn: () => void): void
   /** Returns the current metadata for the snapshot's final message. */
@@ -76,21 +76,21 @@ export class SnapshotSender {
   readonly #clock: Clock
   readonly #random: Random
   readonly #peers: Peers
-  readonly #owner: SenderOwner
+  readonly #parent: SenderParent
   readonly #transfers = new Map<MemberId, Transfer>()
 
   constructor(
     store: Store,
     ports: { transport: Transport; clock: Clock; random: Random },
     peers: Peers,
-    owner: SenderOwner,
+    parent: SenderParent,
   ) {
     this.#store = store
     this.#transport = ports.transport
     this.#clock = ports.clock
     this.#random = ports.random
     this.#peers = peers
-    this.#owner = owner
+    this.#parent = parent
   }
 
   get active(): number {
@@ -115,7 +115,7 @@ export class SnapshotSender {
       failures: 0,
     }
     this.#transfers.set(m.to, transfer)
-    this.#owner.onStart(m.to)
+    this.#parent.onStart(m.to)
     this.#send(transfer, {})
   }
 
@@ -139,7 +139,7 @@ export class SnapshotSender {
     counts?.onSent(batch.length)
     this.#peers.sent.snapshotChunks++
     this.#transport.request(address, batch, SNAPSHOT_TIMEOUT_MS, (result) =>
-      this.#owner.turn(() => {
+      this.#parent.turn(() => {
         if (result.ok) counts?.onReceived(result.body.length)
         else counts?.onFailure()
         if (this.#transfers.get(transfer.to) !== transfer) return
@@ -163,7 +163,7 @@ export class SnapshotSender {
    */
   #sendLater(transfer: Transfer, pauseMs = SNAPSHOT_RETRY_MS, chunk: Step = {}): void {
     this.#clock.setTimer(pauseMs, () =>
-      this.#owner.turn(() => {
+      this.#parent.turn(() => {
         if (this.#transfers.get(transfer.to) === transfer)
           this.#send(transfer, { ...this.#envelope(transfer), ...chunk })
       }),
@@ -186,7 +186,7 @@ export class SnapshotSender {
       return
     }
     if (transfer.state === null) {
-      const { meta, membership, ...shared } = this.#owner.meta()
+      const { meta, membership, ...shared } = this.#parent.meta()
       const from = progress.empty
         ? null
         : {
@@ -222,11 +222,11 @@ export class SnapshotSender {
   #end(transfer: Transfer, ok: boolean): void {
     transfer.state?.close()
     this.#transfers.delete(transfer.to)
-    this.#owner.onEnd(transfer.to, ok)
+    this.#parent.onEnd(transfer.to, ok)
   }
 }
 
-export interface ReceiverOwner {
+export interface ReceiverParent {
   /** Called when a new import starts. */
   onStart(from: MemberId): void
   /**
@@ -238,7 +238,7 @@ export interface ReceiverOwner {
 /** Receives a snapshot. Progress is kept in the store so that it survives a restart. */
 export class SnapshotReceiver {
   readonly #store: Store
-  readonly #owner: ReceiverOwner
+  readonly #parent: ReceiverParent
   #last: { id: string; done: boolean } | null = null
   /**
    * True if a step has arrived since the last tick. A stalled transfer is aborted or requested
@@ -246,9 +246,9 @@ export class SnapshotReceiver {
    */
   receivedStep = false
 
-  constructor(store: Store, owner: ReceiverOwner) {
+  constructor(store: Store, parent: ReceiverParent) {
     this.#store = store
-    this.#owner = owner
+    this.#parent = parent
   }
 
   /** Handles one step of a transfer in the caller's turn. */
@@ -277,7 +277,7 @@ export class SnapshotReceiver {
         throw new SnapshotRejectedError("the snapshot delta does not match this member's state")
       }
       store.beginImport(id, header)
-      this.#owner.onStart(messageFromWire(step.message).from)
+      this.#parent.onStart(messageFromWire(step.message).from)
     }
     const importing = store.importing
     if (importing === null) throw new SnapshotRejectedError('no snapshot transfer is in progress')
@@ -290,7 +290,7 @@ export class SnapshotReceiver {
     ) {
       if (store.importChunk(data)) {
         this.#last = { id: name, done: true }
-        this.#owner.onReceived(
+        this.#parent.onReceived(
           messageFromWire(step.message),
           membershipFromWire(step.membership ?? {}),
           {

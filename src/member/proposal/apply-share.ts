@@ -9,7 +9,7 @@
  * Dropping a waiting entry is always safe. The member that has its caller proposes it again, as it
  * does after a lost message.
  */
-import { ANONYMOUS_OWNER, MEMBERS_OWNER, userOwner } from '../../base/accounts.ts'
+import { ANONYMOUS_ACCOUNT, MEMBERS_ACCOUNT, userAccount } from '../../base/accounts.ts'
 import {
   MAX_SCAN_ROWS,
   PROPOSAL_TIMEOUT_MS,
@@ -26,7 +26,7 @@ import {
   shapeOf,
   type WriteShape,
 } from '../../mvcc/index.ts'
-import type { Owner, Ports, Reservation } from '../../ports.ts'
+import type { Account, Ports, Reservation } from '../../ports.ts'
 import type { LogIndex, RequestId } from '../../types.ts'
 import { NO_WRITE } from '../apply/rollouts.ts'
 import { decodeEntry, isRolloutRequest, isStateRequest } from '../storage/log-entry.ts'
@@ -38,7 +38,7 @@ const WAITING_BYTES = 512
 /** If an entry is not proposed again within this many ticks, its caller has stopped waiting. */
 const ABANDONED_TICKS = 2 * REPROPOSE_TICKS
 /** Expiries and rollout steps have their own account, and do not wait for anonymous callers. */
-const EXPIRY_OWNER: Owner = { ...MEMBERS_OWNER, principal: 'expiry' }
+const EXPIRY_ACCOUNT: Account = { ...MEMBERS_ACCOUNT, name: 'expiry' }
 
 export interface ApplyShareHost {
   readonly identity: { readonly clusterName: string }
@@ -49,11 +49,11 @@ export interface ApplyShareHost {
 
 interface Write {
   readonly id: RequestId
-  readonly owner: Owner
+  readonly account: Account
   readonly shape: WriteShape
 }
 
-interface Account {
+interface Share {
   /** In order of arrival. `tick` is the time of the latest proposal. */
   readonly waiting: Map<RequestId, { readonly data: Uint8Array; readonly tick: number }>
   readonly memory: Reservation
@@ -78,7 +78,7 @@ interface Appended {
 
 /** An admitted write. */
 interface Charge extends Pick<WriteShape, 'addedRows' | 'addedKeys'> {
-  readonly account: Account
+  readonly share: Share
   readonly work: number
 }
 
@@ -87,7 +87,7 @@ export class ApplyShare {
   readonly #host: ApplyShareHost
   readonly #ports: Pick<Ports, 'clock' | 'memory'>
   /** The accounts that have waiting or unapplied work. */
-  readonly #accounts = new Map<string, Account>()
+  readonly #accounts = new Map<string, Share>()
   /** The entries that may be appended now. */
   #admitted: Uint8Array[] = []
   /** The charges since the last call to `onAppended`. */
@@ -107,9 +107,9 @@ export class ApplyShare {
       if (write === null) this.#admitted.push(data)
       else this.#submit(write, data)
     }
-    for (const [key, account] of this.#accounts) {
-      this.#advance(account)
-      if (account.unapplied === 0 && account.measurement === null) this.#accounts.delete(key)
+    for (const [key, share] of this.#accounts) {
+      this.#advance(share)
+      if (share.unapplied === 0 && share.measurement === null) this.#accounts.delete(key)
     }
     const admitted = this.#admitted
     this.#admitted = []
@@ -131,7 +131,7 @@ export class ApplyShare {
   #releaseApplied(): void {
     for (let first = this.#unapplied[0]; first !== undefined; first = this.#unapplied[0]) {
       if (first.lastIndex > this.#host.store.appliedIndex) return
-      for (const { account, work } of first.charges) account.unapplied -= work
+      for (const { share, work } of first.charges) share.unapplied -= work
       this.#unapplied.shift()
     }
   }
@@ -140,14 +140,14 @@ export class ApplyShare {
   #describe({ id, principal, request }: NonNullable<ProposedEntry['write']>): Write | null {
     if (isRolloutRequest(request)) {
       const isOwn = request.kind === 'stepRollout' && request.step.step > 0
-      const owner = isOwn ? EXPIRY_OWNER : this.#ownerOf(principal?.user ?? '')
+      const account = isOwn ? EXPIRY_ACCOUNT : this.#accountOf(principal?.user ?? '')
       // The entries of a rollout are bounded, so they count as small writes.
-      return { id, owner, shape: shapeOf(NO_WRITE) }
+      return { id, account, shape: shapeOf(NO_WRITE) }
     }
     if (isStateRequest(request)) return null
     const isExpiry = request.kind === 'leaseRevoke' && request.granted !== undefined
-    const owner = isExpiry ? EXPIRY_OWNER : this.#ownerOf(principal?.user ?? '')
-    return { id, owner, shape: shapeOf(request) }
+    const account = isExpiry ? EXPIRY_ACCOUNT : this.#accountOf(principal?.user ?? '')
+    return { id, account, shape: shapeOf(request) }
   }
 
   #decode(data: Uint8Array): Write | null {
@@ -160,14 +160,14 @@ export class ApplyShare {
     }
   }
 
-  #ownerOf(user: string): Owner {
-    return user === '' ? ANONYMOUS_OWNER : userOwner(this.#host.identity.clusterName, user)
+  #accountOf(user: string): Account {
+    return user === '' ? ANONYMOUS_ACCOUNT : userAccount(this.#host.identity.clusterName, user)
   }
 
-  #pass(data: Uint8Array, shape: WriteShape, account: Account, work: number): void {
+  #pass(data: Uint8Array, shape: WriteShape, share: Share, work: number): void {
     this.#admitted.push(data)
-    this.#charges.push({ account, work, addedRows: shape.addedRows, addedKeys: shape.addedKeys })
-    account.unapplied += work
+    this.#charges.push({ share, work, addedRows: shape.addedRows, addedKeys: shape.addedKeys })
+    share.unapplied += work
     for (const { measurement } of this.#accounts.values())
       if (measurement?.scannedKeys?.mayOverlap(shape.addedKeys))
         measurement.unseenRows += shape.addedRows
@@ -182,73 +182,73 @@ export class ApplyShare {
     return rows
   }
 
-  #submit({ id, owner, shape }: Write, data: Uint8Array): void {
+  #submit({ id, account, shape }: Write, data: Uint8Array): void {
     const isSmallWrite = isSmall(shape)
-    const key = `${isSmallWrite ? 'small' : 'other'} ${owner.principal}`
-    const account = this.#accounts.get(key) ?? {
+    const key = `${isSmallWrite ? 'small' : 'other'} ${account.name}`
+    const share = this.#accounts.get(key) ?? {
       waiting: new Map(),
-      memory: this.#ports.memory.open(owner),
+      memory: this.#ports.memory.open(account),
       measurement: null,
       unapplied: 0,
       limit: isSmallWrite ? UNAPPLIED_SMALL_WRITES : UNAPPLIED_ROWS,
     }
-    this.#accounts.set(key, account)
-    if (isSmallWrite && account.waiting.size === 0 && account.unapplied < account.limit)
-      this.#pass(data, shape, account, 1)
-    else this.#enqueue(account, id, data)
+    this.#accounts.set(key, share)
+    if (isSmallWrite && share.waiting.size === 0 && share.unapplied < share.limit)
+      this.#pass(data, shape, share, 1)
+    else this.#enqueue(share, id, data)
   }
 
   /** Queues an entry, or drops it if its account has no memory left. A retry keeps its place. */
-  #enqueue(account: Account, id: RequestId, data: Uint8Array): void {
-    const { waiting, memory } = account
+  #enqueue(share: Share, id: RequestId, data: Uint8Array): void {
+    const { waiting, memory } = share
     const bytes = memory.bytes + sizeOf(data) - sizeOf(waiting.get(id)?.data)
     // The first entry always fits, because the account's own pending calls may fill its share.
     if (waiting.size === 0) memory.resize(bytes)
     else if (!memory.tryResize(bytes)) return
     // A view would keep the peer's whole batch in memory.
     waiting.set(id, { data: new Uint8Array(data), tick: this.#host.ticks })
-    this.#advance(account)
+    this.#advance(share)
   }
 
   /** Starts the account's waiting entries in order, as far as its share allows. */
-  #advance(account: Account): void {
+  #advance(share: Share): void {
     const { store, ticks } = this.#host
-    for (const [id, { data, tick }] of account.waiting) {
-      if (account.measurement !== null || account.unapplied >= account.limit) return
-      account.waiting.delete(id)
-      account.memory.resize(account.memory.bytes - sizeOf(data))
+    for (const [id, { data, tick }] of share.waiting) {
+      if (share.measurement !== null || share.unapplied >= share.limit) return
+      share.waiting.delete(id)
+      share.memory.resize(share.memory.bytes - sizeOf(data))
       if (ticks - tick > ABANDONED_TICKS) continue
       // Apply skips a duplicate, so it costs nothing.
       const write = store.recent(id) === null ? this.#decode(data) : null
       if (write === null) this.#admitted.push(data)
-      else if (isSmall(write.shape)) this.#pass(data, write.shape, account, 1)
-      else this.#measure(account, write, data)
+      else if (isSmall(write.shape)) this.#pass(data, write.shape, share, 1)
+      else this.#measure(share, write, data)
     }
   }
 
   /** Most measurements finish within this call. The others continue as the account's jobs. */
-  #measure(account: Account, { owner, shape }: Write, data: Uint8Array): void {
+  #measure(share: Share, { account, shape }: Write, data: Uint8Array): void {
     const scannedKeys = scannedKeysOf(shape)
     const measurement = {
       scannedKeys,
       unseenRows: scannedKeys ? this.#rowsAddedTo(scannedKeys) : 0,
     }
     const onMeasured = ({ rows, scannedRows, rereads }: ApplyCost): void => {
-      account.measurement = null
+      share.measurement = null
       const { unseenRows } = measurement
       if (scannedRows + rereads * unseenRows > MAX_SCAN_ROWS) return
-      this.#pass(data, shape, account, Math.ceil(rows + (1 + rereads) * unseenRows))
+      this.#pass(data, shape, share, Math.ceil(rows + (1 + rereads) * unseenRows))
     }
-    account.measurement = measurement
+    share.measurement = measurement
     this.#host.jobs.start({
       createJob: () => this.#host.store.applyCost(shape),
       isUrgent: true,
       done: onMeasured,
       fail: () => {
-        account.measurement = null
+        share.measurement = null
       },
       deadline: this.#ports.clock.now() + PROPOSAL_TIMEOUT_MS,
-      owner,
+      account,
     })
   }
 }

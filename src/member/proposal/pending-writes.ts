@@ -8,7 +8,7 @@ import type { Principal } from '../../auth/index.ts'
 import { Errors } from '../../errors/index.ts'
 import { REPROPOSE_TICKS } from '../../limits.ts'
 import type { Store } from '../../mvcc/index.ts'
-import type { Owner, Random } from '../../ports.ts'
+import type { Account, Random } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
 import { type LogIndex, logIndex, type RequestId } from '../../types.ts'
 import { type EntryRequest, encodeEntry } from '../storage/log-entry.ts'
@@ -27,7 +27,7 @@ export interface PendingWrite {
   /** The user to record in the log entry. */
   readonly principal: Principal | null
   /** The account that is charged for the response. Absent for the member's own writes. */
-  readonly owner?: Owner
+  readonly account?: Account
   readonly request: EntryRequest
   /** The time to record in the log entry. Set for every write that can create a revision. */
   readonly time?: number

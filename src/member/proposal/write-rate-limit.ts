@@ -6,7 +6,7 @@
  * write that it admits, and for each write from another member that it applies. Every bucket thus
  * pays for the writes of the whole cluster, without any messages, rows or timers of its own.
  */
-import { userPrincipal } from '../../base/accounts.ts'
+import { accountNameOf } from '../../base/accounts.ts'
 import { FairRateLimit } from '../../base/fair-rate-limit.ts'
 import type { Clock } from '../../ports.ts'
 import type { ConfState } from '../../raft/index.ts'
@@ -40,14 +40,14 @@ export class WriteRateLimit {
    * attempt may borrow tokens, so that its caller gets the result. It is not free, because it also
    * writes to the log.
    */
-  tryAdmit(request: EntryRequest, principal: string, isDuplicate: boolean): boolean {
-    return this.#bucketFor(request)?.tryTake(principal, isDuplicate ? 0.5 : 0) ?? true
+  tryAdmit(request: EntryRequest, accountName: string, isDuplicate: boolean): boolean {
+    return this.#bucketFor(request)?.tryTake(accountName, isDuplicate ? 0.5 : 0) ?? true
   }
 
   /** Charges an applied write that another member has admitted. `user` is empty if anonymous. */
   onRemoteWrite(request: EntryRequest, user: string, index: LogIndex): void {
     if (index > this.#replayEnd)
-      this.#bucketFor(request)?.take(user === '' ? '' : userPrincipal(user))
+      this.#bucketFor(request)?.take(user === '' ? '' : accountNameOf(user))
   }
 
   /** The limit covers the same writes as the quota: those that can make the database grow. */

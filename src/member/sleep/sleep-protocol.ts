@@ -30,7 +30,7 @@ export interface LogEnd {
   readonly index: LogIndex
 }
 
-export interface SleepOwner {
+export interface SleepParent {
   /** Reports whether anything is keeping this member awake. */
   isBusy(): boolean
   /**
@@ -69,7 +69,7 @@ export interface SleepOwner {
 
 /** The sleep state machine. Its ticker runs if and only if the member is not asleep. */
 export class Sleep {
-  readonly #owner: SleepOwner
+  readonly #parent: SleepParent
   readonly #clock: Clock
   readonly #tickMs: number
   readonly #afterTicks: number
@@ -88,11 +88,11 @@ export class Sleep {
   #attempt = 0
 
   constructor(
-    owner: SleepOwner,
+    parent: SleepParent,
     clock: Clock,
     options: { readonly tickMs: number; readonly sleepAfterTicks: number },
   ) {
-    this.#owner = owner
+    this.#parent = parent
     this.#clock = clock
     this.#tickMs = options.tickMs
     this.#afterTicks = options.sleepAfterTicks
@@ -123,13 +123,13 @@ export class Sleep {
     this.#idleTicks = 0
     if (this.#ticker === null) this.#tickLater()
     if (slept) this.#failedAttempts = 0
-    this.#owner.onWake(slept ? reason : null, peer)
+    this.#parent.onWake(slept ? reason : null, peer)
   }
 
   /** Wakes the member if there is work for it. Runs at the end of every turn. */
   wakeIfNeeded(): void {
     if (this.#state === 'awake') return
-    const reason = this.#owner.wakeReason()
+    const reason = this.#parent.wakeReason()
     if (reason !== null) this.wake(reason)
   }
 
@@ -146,7 +146,7 @@ export class Sleep {
    */
   onSleepRequest(): boolean {
     if (this.#state === 'asleep') return true
-    if (this.#owner.isBusy()) {
+    if (this.#parent.isBusy()) {
       this.resetIdle()
       return false
     }
@@ -157,7 +157,7 @@ export class Sleep {
   #tickLater(): void {
     this.#ticker = this.#clock.setTimer(this.#tickMs, () => {
       this.#ticker = null
-      this.#owner.turn(() => this.#tick())
+      this.#parent.turn(() => this.#tick())
       if (this.#state !== 'asleep' && this.#ticker === null) this.#tickLater()
     })
   }
@@ -171,11 +171,11 @@ export class Sleep {
       return
     }
     if (this.#state !== 'awake') return
-    this.#idleTicks = this.#owner.isBusy() ? 0 : this.#idleTicks + 1
+    this.#idleTicks = this.#parent.isBusy() ? 0 : this.#idleTicks + 1
     if (
       this.#idleTicks >=
         this.#afterTicks * Math.min(2 ** this.#failedAttempts, SLEEP_BACKOFF_MAX) &&
-      this.#owner.prepareSleep() !== null
+      this.#parent.prepareSleep() !== null
     ) {
       // Wait for the messages in flight to arrive. They would otherwise wake members that had just
       // agreed to sleep.
@@ -184,24 +184,24 @@ export class Sleep {
       this.#attempt++
       return
     }
-    this.#owner.tick()
-    const { ticksSinceLeader } = this.#owner
+    this.#parent.tick()
+    const { ticksSinceLeader } = this.#parent
     if (ticksSinceLeader > LEADERLESS_SLEEP_TICKS && this.#idleTicks > LEADERLESS_SLEEP_TICKS) {
       this.#sleep('leaderless')
     }
   }
 
   #requestSleep(): void {
-    const logEnd = this.#owner.prepareSleep()
+    const logEnd = this.#parent.prepareSleep()
     if (logEnd === null) {
       this.#abortAttempt()
       return
     }
     const attempt = this.#attempt
     this.#asleep = new Set()
-    this.#pending = new Set(this.#owner.alivePeers())
+    this.#pending = new Set(this.#parent.alivePeers())
     for (const peer of [...this.#pending]) {
-      this.#owner.requestSleep(peer, logEnd, SLEEP_TIMEOUT_MS, (response) => {
+      this.#parent.requestSleep(peer, logEnd, SLEEP_TIMEOUT_MS, (response) => {
         if (this.#state !== 'silent' || this.#attempt !== attempt) return
         this.#pending.delete(peer)
         if (response === 'asleep') this.#asleep.add(peer)
@@ -214,7 +214,7 @@ export class Sleep {
 
   #sleepIfAllAgreed(): void {
     if (this.#state !== 'silent' || this.#pending.size > 0) return
-    if (this.#owner.isQuorum(this.#asleep) && !this.#owner.isBusy()) this.#sleep('idle')
+    if (this.#parent.isQuorum(this.#asleep) && !this.#parent.isBusy()) this.#sleep('idle')
     else this.#abortAttempt()
   }
 
@@ -227,6 +227,6 @@ export class Sleep {
   #sleep(reason: SleepReason): void {
     invariant(this.#state !== 'asleep', 'the member must not already be asleep')
     this.stop()
-    this.#owner.beforeSleep(reason)
+    this.#parent.beforeSleep(reason)
   }
 }

@@ -4,7 +4,7 @@
  * the data it is reading.
  *
  * The size of a response is unknown until it has been built, so the first slice runs immediately.
- * Most jobs finish in that slice. For the rest, accounts take turns, with one slice's worth of work
+ * Most jobs finish in that slice. For the rest, accounts alternate, with one slice's worth of work
  * each. An account builds one large response at a time. If a job exceeds its account's share of the
  * memory budget, it drops its partial result and starts over when enough memory is available.
  */
@@ -24,7 +24,7 @@ import {
   WORKING_MS,
 } from '../../limits.ts'
 import type { Job, Pin, Store } from '../../mvcc/index.ts'
-import type { Clock, Memory, Owner, Ports, Reservation } from '../../ports.ts'
+import type { Account, Clock, Memory, Ports, Reservation } from '../../ports.ts'
 import { type Revision, revision } from '../../types.ts'
 import type { BusyReason } from './awake-reason.ts'
 import { isPastDeadline } from './caller-deadline.ts'
@@ -59,7 +59,7 @@ export interface JobRequest<T> {
   /** Reports that the job is queued. */
   readonly queued?: (() => void) | undefined
   /** The account that is charged for memory and time. */
-  readonly owner: Owner
+  readonly account: Account
   /** The job may be long. If many such jobs arrive together, most start in later turns. */
   readonly long?: boolean
   /** A write is waiting for the job, so its later slices are not shortened. */
@@ -88,7 +88,7 @@ class Task<T> {
 
   constructor(request: JobRequest<T>, memory: Memory) {
     this.request = request
-    this.reservation = memory.open(request.owner)
+    this.reservation = memory.open(request.account)
   }
 
   /** The size of the result so far. */
@@ -162,7 +162,7 @@ class Task<T> {
 type AnyTask = Task<unknown>
 
 /** The unfinished tasks of one account. */
-interface Account {
+interface AccountTasks {
   /** The tasks in progress. At most one is large, and the others have small results so far. */
   running: AnyTask[]
   large: AnyTask | null
@@ -172,15 +172,15 @@ interface Account {
   isBlocked: boolean
 }
 
-function mayDequeue({ queue, large, isBlocked }: Account): boolean {
+function mayDequeue({ queue, large, isBlocked }: AccountTasks): boolean {
   return queue.length > 0 && large === null && !isBlocked
 }
 
-function isReady(account: Account): boolean {
-  return account.running.length > 0 || mayDequeue(account)
+function isReady(tasks: AccountTasks): boolean {
+  return tasks.running.length > 0 || mayDequeue(tasks)
 }
 
-function taskCount({ running, queue }: Account): number {
+function taskCount({ running, queue }: AccountTasks): number {
   return running.length + queue.length
 }
 
@@ -192,8 +192,8 @@ export class Jobs {
   readonly #clock: Clock
   readonly #turn: (fn: () => void) => void
   readonly #memory: Memory
-  /** The accounts with unfinished tasks, by principal. The first one is served next. */
-  readonly #accounts = new Map<string, Account>()
+  /** The accounts with unfinished tasks, by name. The first one is served next. */
+  readonly #accounts = new Map<string, AccountTasks>()
   /** The cost of each account's first slices in this turn, in rows. */
   readonly #spent = new Map<string, number>()
   #isPollScheduled = false
@@ -213,7 +213,7 @@ export class Jobs {
   }
 
   get pending(): number {
-    return [...this.#accounts.values()].reduce((sum, account) => sum + taskCount(account), 0)
+    return [...this.#accounts.values()].reduce((sum, tasks) => sum + taskCount(tasks), 0)
   }
 
   busyReason(): BusyReason | null {
@@ -225,24 +225,24 @@ export class Jobs {
     return this.#someAccount(isReady)
   }
 
-  #someAccount(test: (account: Account) => boolean): boolean {
-    for (const account of this.#accounts.values()) if (test(account)) return true
+  #someAccount(test: (tasks: AccountTasks) => boolean): boolean {
+    for (const tasks of this.#accounts.values()) if (test(tasks)) return true
     return false
   }
 
-  #accountOf({ request }: AnyTask): Account {
-    const { principal } = request.owner
+  #tasksOf({ request }: AnyTask): AccountTasks {
+    const { name: accountName } = request.account
     const empty = { running: [], large: null, queue: [], isBlocked: false }
-    const account = this.#accounts.get(principal) ?? empty
-    this.#accounts.set(principal, account)
-    return account
+    const tasks = this.#accounts.get(accountName) ?? empty
+    this.#accounts.set(accountName, tasks)
+    return tasks
   }
 
   /** Runs the first slice in this turn, unless the turn has already done much work. */
   start<T>(request: JobRequest<T>): void {
     const task = new Task(request, this.#memory) as AnyTask
-    const { principal } = request.owner
-    const spent = this.#spent.get(principal) ?? 0
+    const { name: accountName } = request.account
+    const spent = this.#spent.get(accountName) ?? 0
     const mayStartLarge = this.#startedLarge < MAX_SLICES_PER_TURN
     if (spent >= MAX_ROWS_PER_TURN || (request.long === true && !mayStartLarge)) {
       if (task.step(0, 0, this.maxBytes) === 'failed') return
@@ -257,14 +257,14 @@ export class Jobs {
       this.#enqueue(task)
       return
     }
-    const isBusy = spent >= SLICE_ROWS || Boolean(this.#accounts.get(principal)?.running.length)
+    const isBusy = spent >= SLICE_ROWS || Boolean(this.#accounts.get(accountName)?.running.length)
     const state = task.step(
       isBusy ? SHORT_SLICE_ROWS : SLICE_ROWS,
       isIdle ? SLICE_BYTES : SMALL_RESPONSE_BYTES,
       this.maxBytes,
       !isIdle,
     )
-    if (task.sliceCost > 0) this.#spent.set(principal, spent + task.sliceCost)
+    if (task.sliceCost > 0) this.#spent.set(accountName, spent + task.sliceCost)
     if (state === 'failed') return
     if (state === 'more' || task.bytes > SMALL_RESPONSE_BYTES) this.#startedLarge++
     this.#afterSlice(task, state)
@@ -276,7 +276,7 @@ export class Jobs {
    */
   whenMemoryAvailable(
     build: () => void,
-    request: Pick<JobRequest<unknown>, 'fail' | 'deadline' | 'queued' | 'owner'>,
+    request: Pick<JobRequest<unknown>, 'fail' | 'deadline' | 'queued' | 'account'>,
   ): void {
     const step = (): true => {
       task.reservation.release()
@@ -290,7 +290,7 @@ export class Jobs {
       step,
     })
     const task: AnyTask = new Task({ ...request, createJob, done: () => {} }, this.#memory)
-    const hasQueue = Boolean(this.#accounts.get(request.owner.principal)?.queue.length)
+    const hasQueue = Boolean(this.#accounts.get(request.account.name)?.queue.length)
     if (hasQueue || !task.reservation.tryResize(SLICE_BYTES)) this.#enqueue(task)
     else task.step(SLICE_ROWS, SLICE_BYTES, this.maxBytes)
   }
@@ -298,13 +298,13 @@ export class Jobs {
   /** Delivers, continues or queues a task. */
   #afterSlice(task: AnyTask, state: 'more' | 'done'): void {
     const isLarge = task.bytes > SMALL_RESPONSE_BYTES
-    const account = this.#accounts.get(task.request.owner.principal)
+    const tasks = this.#accounts.get(task.request.account.name)
     const mayProceed =
       !isLarge ||
-      account === undefined ||
-      task === account.large ||
-      (account.queue.length === 0 && (state === 'done' || account.large === null))
-    if (task === account?.large) account.large = null
+      tasks === undefined ||
+      task === tasks.large ||
+      (tasks.queue.length === 0 && (state === 'done' || tasks.large === null))
+    if (task === tasks?.large) tasks.large = null
     if (!mayProceed || !task.reserve()) this.#enqueue(task, state === 'done')
     else if (state === 'done') {
       this.#unpin(task)
@@ -312,7 +312,7 @@ export class Jobs {
     } else {
       // A dequeued task keeps the large-task slot even while its result is still small. Otherwise
       // it could be requeued forever.
-      if (isLarge || task.requiredBytes > 0) this.#accountOf(task).large ??= task
+      if (isLarge || task.requiredBytes > 0) this.#tasksOf(task).large ??= task
       this.#continueLater(task)
     }
   }
@@ -320,7 +320,7 @@ export class Jobs {
   #continueLater(task: AnyTask): void {
     if (task.since === 0) task.since = this.#clock.now()
     this.#pin(task)
-    this.#accountOf(task).running.push(task)
+    this.#tasksOf(task).running.push(task)
   }
 
   /**
@@ -335,14 +335,14 @@ export class Jobs {
     task.drop()
     this.#limitWait(task)
     task.request.queued?.()
-    const account = this.#accountOf(task)
-    const { queue } = account
+    const tasks = this.#tasksOf(task)
+    const { queue } = tasks
     const before =
       task.request.isContinuation === true
         ? queue.findIndex(({ request }) => request.isContinuation !== true)
         : -1
     queue.splice(before < 0 ? queue.length : before, 0, task)
-    if (queue[0] === task) account.isBlocked = false
+    if (queue[0] === task) tasks.isBlocked = false
   }
 
   /** Limits the wait, so that the task fails before its caller times out. */
@@ -385,13 +385,13 @@ export class Jobs {
       if (task.pin !== null) this.#store.renew(task.pin, now + PIN_MS)
       return true
     }
-    for (const [principal, account] of this.#accounts) {
-      account.isBlocked = false
-      account.running = account.running.filter((task) =>
+    for (const [accountName, tasks] of this.#accounts) {
+      tasks.isBlocked = false
+      tasks.running = tasks.running.filter((task) =>
         keepWaiting(task, !task.hasRun && !task.reportedWorking),
       )
-      account.queue = account.queue.filter((task) => keepWaiting(task, true))
-      if (taskCount(account) === 0) this.#accounts.delete(principal)
+      tasks.queue = tasks.queue.filter((task) => keepWaiting(task, true))
+      if (taskCount(tasks) === 0) this.#accounts.delete(accountName)
     }
   }
 
@@ -403,27 +403,27 @@ export class Jobs {
 
   /** Serves the first account that has work, and moves it to the back of the line. */
   run(): void {
-    for (const [principal, account] of this.#accounts) {
-      if (!isReady(account)) continue
-      this.#serve(account)
-      this.#accounts.delete(principal)
-      if (taskCount(account) > 0) this.#accounts.set(principal, account)
+    for (const [accountName, tasks] of this.#accounts) {
+      if (!isReady(tasks)) continue
+      this.#serve(tasks)
+      this.#accounts.delete(accountName)
+      if (taskCount(tasks) > 0) this.#accounts.set(accountName, tasks)
       this.#reportWorking(this.#clock.now())
       return
     }
   }
 
-  /** Runs an account's tasks in turn, for one slice's worth of work or one large response. */
-  #serve(account: Account): void {
+  /** Runs an account's tasks in order, for one slice's worth of work or one large response. */
+  #serve(tasks: AccountTasks): void {
     for (let rows = SLICE_ROWS; rows >= SHORT_SLICE_ROWS; ) {
-      const task = this.#dequeue(account) ?? account.running.shift()
+      const task = this.#dequeue(tasks) ?? tasks.running.shift()
       if (task === undefined) return
-      const isLarge = task === account.large
+      const isLarge = task === tasks.large
       const sliceRows = task.request.isUrgent ? SLICE_ROWS : LATER_SLICE_ROWS
       const state = task.step(sliceRows, SLICE_BYTES, this.maxBytes)
       if (state !== 'failed') this.#afterSlice(task, state)
       else {
-        if (isLarge) account.large = null
+        if (isLarge) tasks.large = null
         this.#unpin(task)
       }
       if (isLarge || state === 'more') return
@@ -443,16 +443,16 @@ export class Jobs {
   }
 
   /** Makes the account's first queued task its large one, if it can reserve enough memory. */
-  #dequeue(account: Account): AnyTask | null {
-    const [task] = account.queue
-    if (task === undefined || !mayDequeue(account)) return null
+  #dequeue(tasks: AccountTasks): AnyTask | null {
+    const [task] = tasks.queue
+    if (task === undefined || !mayDequeue(tasks)) return null
     if (!task.reservation.tryResize(task.requiredBytes)) {
-      account.isBlocked = true
+      tasks.isBlocked = true
       this.#pollLater()
       return null
     }
-    account.queue.shift()
-    account.large = task
+    tasks.queue.shift()
+    tasks.large = task
     return task
   }
 

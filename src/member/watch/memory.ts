@@ -1,19 +1,19 @@
 /**
- * Charges watches to the isolate's memory budget. Each principal (a user or client network) has a
+ * Charges watches to the isolate's memory budget. Each account (a user or client network) has a
  * share of that budget. Watches hold memory for a long time, so they must leave part of the share
- * free for the principal's reads and writes.
+ * free for the account's reads and writes.
  */
-import { ANONYMOUS_POOL, userOfPrincipal } from '../../base/accounts.ts'
+import { ANONYMOUS_POOL, userOfAccount } from '../../base/accounts.ts'
 import {
   MAX_WATCH_MESSAGE_BYTES,
   WATCH_BUDGET_DIVISOR,
   WATCH_UNRESTRICTED_BYTES,
 } from '../../limits.ts'
-import type { MemberMemory, Owner, Reservation } from '../../ports.ts'
+import type { Account, MemberMemory, Reservation } from '../../ports.ts'
 
 /**
- * How many bytes must stay free for each byte that a principal's watches hold. The margin for
- * output is lower, so that existing watches still receive events when the principal can no longer
+ * How many bytes must stay free for each byte that an account's watches hold. The margin for
+ * output is lower, so that existing watches still receive events when the account can no longer
  * create new ones.
  */
 const MARGIN = { state: 3 / 4, output: 1 / 3 }
@@ -26,7 +26,7 @@ export class WatchMemory {
    */
   readonly largest: number
   readonly #memory: MemberMemory
-  /** The bytes that each principal's watches hold in this member. */
+  /** The bytes that each account's watches hold in this member. */
   readonly #held = new Map<string, number>()
 
   constructor(memory: MemberMemory) {
@@ -42,8 +42,8 @@ export class WatchMemory {
   }
 
   /** Opens an empty charge. See `Memory.open` for the rules that `onEvict` must follow. */
-  open(principal: string, kind: keyof typeof MARGIN, onEvict?: () => void): Charge {
-    return new Charge(this.#memory, this.#held, principal, MARGIN[kind], onEvict)
+  open(accountName: string, kind: keyof typeof MARGIN, onEvict?: () => void): Charge {
+    return new Charge(this.#memory, this.#held, accountName, MARGIN[kind], onEvict)
   }
 }
 
@@ -52,24 +52,24 @@ export class Charge {
   bytes = 0
   readonly #memory: MemberMemory
   readonly #held: Map<string, number>
-  readonly #owner: Owner
+  readonly #account: Account
   readonly #margin: number
   readonly #reservation: Reservation
 
   constructor(
     memory: MemberMemory,
     held: Map<string, number>,
-    principal: string,
+    accountName: string,
     margin: number,
     onEvict?: () => void,
   ) {
     this.#memory = memory
     this.#held = held
-    const pool = userOfPrincipal(principal) === null ? ANONYMOUS_POOL : memory.cluster
-    this.#owner = { pool, principal }
+    const pool = userOfAccount(accountName) === null ? ANONYMOUS_POOL : memory.cluster
+    this.#account = { pool, name: accountName }
     this.#margin = margin
     this.#reservation = memory.open(
-      this.#owner,
+      this.#account,
       onEvict &&
         (() => {
           this.set(0)
@@ -82,9 +82,9 @@ export class Charge {
   trySet(bytes: number): boolean {
     const added = bytes - this.bytes
     if (added > 0) {
-      const held = (this.#held.get(this.#owner.principal) ?? 0) + added
+      const held = (this.#held.get(this.#account.name) ?? 0) + added
       const free = Math.ceil(this.#margin * Math.max(0, held - WATCH_UNRESTRICTED_BYTES))
-      const probe = this.#memory.open(this.#owner)
+      const probe = this.#memory.open(this.#account)
       if (!probe.tryResize(added + free)) return false
       probe.release()
     }
@@ -95,10 +95,10 @@ export class Charge {
   /** Sets the size unconditionally, for bytes that are in memory already. */
   set(bytes: number): void {
     if (bytes === this.bytes) return
-    const { principal } = this.#owner
-    const held = (this.#held.get(principal) ?? 0) + bytes - this.bytes
-    if (held > 0) this.#held.set(principal, held)
-    else this.#held.delete(principal)
+    const { name: accountName } = this.#account
+    const held = (this.#held.get(accountName) ?? 0) + bytes - this.bytes
+    if (held > 0) this.#held.set(accountName, held)
+    else this.#held.delete(accountName)
     this.bytes = bytes
     this.#reservation.resize(bytes)
   }

@@ -63,12 +63,16 @@ export class Outbound implements ResponseMemory {
   #credit = 0
   #isEvicted = false
 
-  constructor(socket: ClientSocket, { acks, principal }: StreamIdentity, env: OutboundEnvironment) {
+  constructor(
+    socket: ClientSocket,
+    { acks, accountName }: StreamIdentity,
+    env: OutboundEnvironment,
+  ) {
     this.#socket = socket
     this.#acks = acks
     this.#env = env
     this.#progressAt = env.clock.now()
-    this.#charge = env.memory.open(principal, 'output', () => {
+    this.#charge = env.memory.open(accountName, 'output', () => {
       this.#isEvicted = true
     })
   }

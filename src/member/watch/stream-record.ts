@@ -46,7 +46,7 @@ export interface StreamIdentity {
   readonly acks: boolean
   readonly credentials: Credentials
   /** The user or network that is charged for the stream's memory. */
-  readonly principal: string
+  readonly accountName: string
 }
 
 /** A watch and its position. */
@@ -255,7 +255,7 @@ function readNumbers(attachment: Uint8Array): StreamNumbers {
 }
 
 function encodeHead(identity: StreamIdentity, user: string, nextId: bigint): Uint8Array {
-  const { id, requireLeader, encoding, acks, credentials, principal } = identity
+  const { id, requireLeader, encoding, acks, credentials, accountName } = identity
   const { token, verified, authRequired } = credentials
   return wire
     .encode({
@@ -263,7 +263,7 @@ function encodeHead(identity: StreamIdentity, user: string, nextId: bigint): Uin
       requireLeader,
       protobuf: encoding === 'protobuf',
       acks,
-      principal,
+      accountName,
       user,
       nextId: fromI64(nextId),
       authRequired: authRequired ?? false,
@@ -277,7 +277,7 @@ function encodeHead(identity: StreamIdentity, user: string, nextId: bigint): Uin
 }
 
 function decodeIdentity(stream: quorate.storage.WatchStream): StreamIdentity {
-  const { requireLeader, acks, principal, token, authRequired } = stream
+  const { requireLeader, acks, accountName, token, authRequired } = stream
   const verified = {
     user: stream.verifiedUser,
     revision: stream.verifiedRevision,
@@ -290,7 +290,7 @@ function decodeIdentity(stream: quorate.storage.WatchStream): StreamIdentity {
     ...(verified.user ? { verified } : {}),
   }
   const encoding = stream.protobuf ? 'protobuf' : 'json'
-  return { id: stream.id.slice(), requireLeader, encoding, acks, credentials, principal }
+  return { id: stream.id.slice(), requireLeader, encoding, acks, credentials, accountName }
 }
 
 /** Encodes one log entry. Concatenated entries decode as one WatchStream with all of them. */

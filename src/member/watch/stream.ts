@@ -39,7 +39,7 @@ import { StreamProgress } from './stream-progress.ts'
 import type { LoadedStream, StreamRecord } from './stream-record.ts'
 
 /** What a stream needs from the member's `Watches`. */
-export interface StreamOwner extends OutboundEnvironment {
+export interface StreamParent extends OutboundEnvironment {
   readonly hub: WatchHub
   /** Whether this turn has reached its limit of queued bytes. */
   readonly isTurnFull: boolean
@@ -70,7 +70,7 @@ export class WatchStream implements WatchOutlet {
   readonly record: StreamRecord
   readonly outbound: Outbound
   readonly progress: StreamProgress
-  readonly #owner: StreamOwner
+  readonly #parent: StreamParent
   readonly #inbox: WatchInbox
   /** The memory of the stream, its watches and its inbox. */
   readonly #charge: Charge
@@ -89,28 +89,33 @@ export class WatchStream implements WatchOutlet {
   #sent = 0
   progressAt: number
 
-  constructor(socket: ClientSocket, record: StreamRecord, owner: StreamOwner, progressAt: number) {
+  constructor(
+    socket: ClientSocket,
+    record: StreamRecord,
+    parent: StreamParent,
+    progressAt: number,
+  ) {
     this.socket = socket
     this.record = record
-    this.outbound = new Outbound(socket, record.identity, owner)
-    this.progress = new StreamProgress(owner.hub, (id) => this.#notify({ id }))
-    this.#owner = owner
+    this.outbound = new Outbound(socket, record.identity, parent)
+    this.progress = new StreamProgress(parent.hub, (id) => this.#notify({ id }))
+    this.#parent = parent
     this.#inbox = new WatchInbox(record.identity.encoding)
-    this.#charge = owner.memory.open(record.identity.principal, 'state')
+    this.#charge = parent.memory.open(record.identity.accountName, 'state')
     this.progressAt = progressAt
   }
 
   /** Resumes a stream from an earlier incarnation. */
-  static resume(socket: ClientSocket, loaded: LoadedStream, owner: StreamOwner): WatchStream {
+  static resume(socket: ClientSocket, loaded: LoadedStream, parent: StreamParent): WatchStream {
     const { numbers } = loaded
-    const stream = new WatchStream(socket, loaded.record, owner, numbers.progressAt)
+    const stream = new WatchStream(socket, loaded.record, parent, numbers.progressAt)
     stream.#nextId = loaded.nextId
     stream.#sent = numbers.sent
     stream.outbound.resume(numbers.sentBytes, numbers.acknowledgedBytes)
     for (const { spec, gone, next } of loaded.positions) {
       const watcher = stream.#addWatcher(spec)
       if (!gone)
-        owner.hub.resume(
+        parent.hub.resume(
           watcher,
           revision(next > 0 ? next : Math.max(numbers.sent + 1, spec.startRevision)),
         )
@@ -141,7 +146,7 @@ export class WatchStream implements WatchOutlet {
   // ---- scheduling ----
 
   get hasWork(): boolean {
-    return this.holdsMessages || this.#owner.hub.waitsFor(this) || this.progress.isDue
+    return this.holdsMessages || this.#parent.hub.waitsFor(this) || this.progress.isDue
   }
 
   /** Whether `proceed` would achieve anything now. */
@@ -154,13 +159,13 @@ export class WatchStream implements WatchOutlet {
    * the amount of work done, in the same unit as `allowance`.
    */
   proceed(allowance: number): number {
-    this.#owner.touch(this)
+    this.#parent.touch(this)
     let work = 1
     if (this.#canRead()) work += this.#read(allowance)
     for (; work < allowance && this.#canReport(); work++) this.progress.reportStale()
     // Process waiting requests first, or a busy watch could keep the window full and never be
     // canceled.
-    if (!this.#canRead() && this.#canResume()) work += this.#owner.hub.drained(this)
+    if (!this.#canRead() && this.#canResume()) work += this.#parent.hub.drained(this)
     const timeout = this.#timeout()
     if (timeout !== null) this.fail(timeout)
     return work
@@ -169,13 +174,13 @@ export class WatchStream implements WatchOutlet {
   #canRead(): boolean {
     const { oldestAt } = this.#inbox
     if (oldestAt === null || !this.outbound.canRespond()) return false
-    const owner = this.#owner
+    const parent = this.#parent
     const { credentials } = this.record.identity
-    return !owner.mustWait(credentials) || owner.clock.now() >= oldestAt + TOKEN_WAIT_MS
+    return !parent.mustWait(credentials) || parent.clock.now() >= oldestAt + TOKEN_WAIT_MS
   }
 
   #canResume(): boolean {
-    return this.#owner.hub.waitsFor(this) && this.outbound.canResume()
+    return this.#parent.hub.waitsFor(this) && this.outbound.canResume()
   }
 
   #canReport(): boolean {
@@ -183,16 +188,16 @@ export class WatchStream implements WatchOutlet {
   }
 
   #timeout(): EtcdError | null {
-    return this.#inbox.timeout(this.#owner.clock.now()) ?? this.outbound.stallError()
+    return this.#inbox.timeout(this.#parent.clock.now()) ?? this.outbound.stallError()
   }
 
   // ---- requests ----
 
   onMessage(data: Encoded): void {
     if (this.#isUnreadable) return
-    this.#owner.touch(this)
+    this.#parent.touch(this)
     try {
-      this.#inbox.add(data, this.#owner.clock.now())
+      this.#inbox.add(data, this.#parent.clock.now())
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e
       this.fail(e)
@@ -233,7 +238,7 @@ export class WatchStream implements WatchOutlet {
   }
 
   #create(spec: WatchSpec): void {
-    const unavailable = this.#owner.unavailable()
+    const unavailable = this.#parent.unavailable()
     if (unavailable !== null) {
       this.fail(unavailable)
       return
@@ -245,11 +250,11 @@ export class WatchStream implements WatchOutlet {
       return
     }
     // Skip notifications that became due while no watch had requested them.
-    if (spec.progressNotify && this.progressAt <= this.#owner.clock.now())
-      this.progressAt = this.#owner.nextReport()
+    if (spec.progressNotify && this.progressAt <= this.#parent.clock.now())
+      this.progressAt = this.#parent.nextReport()
     const watcher = this.#addWatcher(spec.id === 0n ? { ...spec, id: this.#pickId() } : spec)
     this.#notify({ id: watcher.spec.id, created: true })
-    this.#owner.hub.add(watcher)
+    this.#parent.hub.add(watcher)
     this.progress.add(watcher, watcher.next)
   }
 
@@ -259,7 +264,7 @@ export class WatchStream implements WatchOutlet {
    */
   #authorize({ key, rangeEnd }: WatchSpec): string | null {
     try {
-      this.record.user = this.#owner.permit(this.record.identity.credentials, key, rangeEnd)
+      this.record.user = this.#parent.permit(this.record.identity.credentials, key, rangeEnd)
       return null
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e
@@ -278,8 +283,8 @@ export class WatchStream implements WatchOutlet {
 
   /** An estimate of the memory that the stream uses, apart from its output. */
   get #stateBytes(): number {
-    const { credentials, principal } = this.record.identity
-    const variable = this.#keyBytes + (credentials.token?.length ?? 0) + principal.length
+    const { credentials, accountName } = this.record.identity
+    const variable = this.#keyBytes + (credentials.token?.length ?? 0) + accountName.length
     const overhead = WATCH_STREAM_BYTES + this.#watches.size * WATCH_OVERHEAD_BYTES
     return overhead + COPIES * variable + this.#inbox.bytes
   }
@@ -311,12 +316,12 @@ export class WatchStream implements WatchOutlet {
     this.#remove(watcher)
     this.#keyBytes -= watcher.spec.key.length + watcher.spec.rangeEnd.length
     this.record.delete(id)
-    if (!this.#owner.hub.waitsFor(this)) this.outbound.stopWaitingForMemory()
+    if (!this.#parent.hub.waitsFor(this)) this.outbound.stopWaitingForMemory()
     this.#notify({ id, canceled: true, cancelReason })
   }
 
   #remove(watcher: Watcher): void {
-    this.#owner.hub.remove(watcher)
+    this.#parent.hub.remove(watcher)
     this.#watches.delete(watcher.spec.id)
     this.#moved.delete(watcher)
     this.progress.delete(watcher)
@@ -325,18 +330,18 @@ export class WatchStream implements WatchOutlet {
   /** Sends the periodic progress notifications. */
   report(): void {
     this.progress.reportQuiet()
-    this.#owner.touch(this)
+    this.#parent.touch(this)
   }
 
   // ---- events: the hub calls these (WatchOutlet) ----
 
   get full(): boolean {
-    const owner = this.#owner
-    return owner.isTurnFull || this.outbound.exceedsWindow(owner.hub.waitsFor(this) ? 0.5 : 1)
+    const parent = this.#parent
+    return parent.isTurnFull || this.outbound.exceedsWindow(parent.hub.waitsFor(this) ? 0.5 : 1)
   }
 
   respond({ spec }: Watcher): WatchResponse {
-    const limit = this.#owner.memory.revisionLimit(spec.fragment)
+    const limit = this.#parent.memory.revisionLimit(spec.fragment)
     return new GatheredResponse(spec, this.record.identity.encoding, limit, this.outbound)
   }
 
@@ -349,8 +354,8 @@ export class WatchStream implements WatchOutlet {
   }
 
   overflowed({ spec }: Watcher): void {
-    const limit = this.#owner.memory.revisionLimit(spec.fragment)
-    this.fail(Errors.watchResponseTooLarge(spec.id, limit, limit < this.#owner.memory.largest))
+    const limit = this.#parent.memory.revisionLimit(spec.fragment)
+    this.fail(Errors.watchResponseTooLarge(spec.id, limit, limit < this.#parent.memory.largest))
   }
 
   compacted(watcher: Watcher, compactRevision: Revision): void {
@@ -361,26 +366,26 @@ export class WatchStream implements WatchOutlet {
   moved(watcher: Watcher): void {
     this.#moved.add(watcher)
     this.progress.onMoved(watcher)
-    this.#owner.touch(this)
+    this.#parent.touch(this)
   }
 
   // ---- output ----
 
   /** Queues a response without events, at the current revision. */
   #notify(fields: WatchFields): void {
-    this.#queueResponse(this.#owner.hub.syncedRevision, fields)
+    this.#queueResponse(this.#parent.hub.syncedRevision, fields)
   }
 
   #queueResponse(at: Revision, fields: WatchFields, events: readonly Encoded[] = []): void {
-    const header = this.#owner.header(this.record.identity.encoding, at)
+    const header = this.#parent.header(this.record.identity.encoding, at)
     this.#queue(encodeWatchResponse(header, fields, events))
   }
 
   #queue(message: Encoded): void {
     if (this.ended) return
     this.outbound.add(message)
-    this.#owner.onQueued(message.length)
-    this.#owner.touch(this)
+    this.#parent.onQueued(message.length)
+    this.#parent.touch(this)
   }
 
   /** Ends the stream with an error, which is sent as JSON text in either encoding. */
@@ -417,7 +422,7 @@ export class WatchStream implements WatchOutlet {
   save(): void {
     for (const watcher of this.#moved) {
       const { spec, state } = watcher
-      const next = state === 'synced' || state === 'gone' ? 0 : this.#owner.hub.nextOf(watcher)
+      const next = state === 'synced' || state === 'gone' ? 0 : this.#parent.hub.nextOf(watcher)
       this.record.set({ spec, gone: state === 'gone', next })
     }
     this.#moved.clear()
@@ -427,7 +432,7 @@ export class WatchStream implements WatchOutlet {
   /** Sends the queued responses and updates the attachment to match. Called after the turn. */
   flush(): void {
     const { responses, bytes } = this.outbound.flush()
-    this.#owner.onSent(responses, bytes)
+    this.#parent.onSent(responses, bytes)
     if (this.#error === null) this.attach()
     else {
       this.releaseMemory()
@@ -438,7 +443,7 @@ export class WatchStream implements WatchOutlet {
 
   /** Updates the socket's attachment. Call it only between turns, when everything is saved. */
   attach(): void {
-    this.#sent = this.#owner.hub.syncedRevision
+    this.#sent = this.#parent.hub.syncedRevision
     const { sentBytes, acknowledgedBytes } = this.outbound
     const numbers = {
       sent: this.#sent,

@@ -3,7 +3,7 @@
  * incarnation restores each stream from its socket's attachment.
  */
 
-import { userOfPrincipal, userPrincipal } from '../../base/accounts.ts'
+import { accountNameOf, userOfAccount } from '../../base/accounts.ts'
 import { isApiKey } from '../../base/api-key.ts'
 import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import type { Header } from '../../etcd/convert.ts'
@@ -19,7 +19,7 @@ import { WatchMemory } from './memory.ts'
 import { ProgressReports, type ReportsEnvironment } from './progress-reports.ts'
 import { ScanPace } from './scan-pace.ts'
 import { Scheduler } from './scheduler.ts'
-import { type StreamOwner, WatchStream } from './stream.ts'
+import { type StreamParent, WatchStream } from './stream.ts'
 import { isStream, loadRows, StreamRecord } from './stream-record.ts'
 
 /** The options with which a client opens a stream. */
@@ -65,7 +65,7 @@ export interface WatchesEnvironment extends ReportsEnvironment {
  * Manages the member's watch streams. Call `flush`, `beforeSleep`, `onAcknowledgement` and `stop`
  * between turns. All other methods must be called in a turn.
  */
-export class Watches implements Part, StreamOwner {
+export class Watches implements Part, StreamParent {
   readonly hub: WatchHub
   readonly memory: WatchMemory
   readonly clock: Clock
@@ -159,7 +159,7 @@ export class Watches implements Part, StreamOwner {
     return this.#streams.size
   }
 
-  // ---- StreamOwner ----
+  // ---- StreamParent ----
 
   get isTurnFull(): boolean {
     return this.#turnBytes > WATCH_TURN_BYTES
@@ -215,14 +215,14 @@ export class Watches implements Part, StreamOwner {
     const { requireLeader, encoding, acks, credentials = {} } = options
     const { sql, random, access } = this.#env
     const user = access.userToCharge(credentials)
-    const principal = user === '' ? (options.network ?? '') : userPrincipal(user)
+    const accountName = user === '' ? (options.network ?? '') : accountNameOf(user)
     const identity = {
       id: random.bytes(8),
       requireLeader,
       encoding,
       acks,
       credentials,
-      principal,
+      accountName,
     }
     const stream = new WatchStream(socket, new StreamRecord(sql, identity), this, this.nextReport())
     this.#streams.set(socket, stream)
@@ -344,8 +344,8 @@ export class Watches implements Part, StreamOwner {
     this.#auth = { enabled, revision }
     for (const stream of this.#streams.values()) {
       stream.review((key, rangeEnd) => access.recheckWatch(stream.record.user, key, rangeEnd))
-      const { principal, credentials } = stream.record.identity
-      const user = enabled && !access.isBehind(credentials) ? userOfPrincipal(principal) : null
+      const { accountName, credentials } = stream.record.identity
+      const user = enabled && !access.isBehind(credentials) ? userOfAccount(accountName) : null
       if (user !== null && store.auth.user(user) === null) stream.fail(Errors.permissionDenied())
       else if (enabled && access.hasRevokedApiKey(credentials))
         stream.fail(Errors.invalidAuthToken())

@@ -1673,8 +1673,8 @@ export namespace quorate {
             /** Call accountPool. */
             accountPool: string;
 
-            /** Call accountPrincipal. */
-            accountPrincipal: string;
+            /** Call accountName. */
+            accountName: string;
 
             /** Call isAdmission. */
             isAdmission: boolean;
@@ -1772,8 +1772,8 @@ export namespace quorate {
                 /** Call accountPool */
                 accountPool?: (string|null);
 
-                /** Call accountPrincipal */
-                accountPrincipal?: (string|null);
+                /** Call accountName */
+                accountName?: (string|null);
 
                 /** Call isAdmission */
                 isAdmission?: (boolean|null);

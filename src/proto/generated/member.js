@@ -3785,7 +3785,7 @@ export const quorate = $root.quorate = (() => {
              * @property {string|null} [network] Call network
              * @property {boolean|null} [tokenSeen] Call tokenSeen
              * @property {string|null} [accountPool] Call accountPool
-             * @property {string|null} [accountPrincipal] Call accountPrincipal
+             * @property {string|null} [accountName] Call accountName
              * @property {boolean|null} [isAdmission] Call isAdmission
              * @property {boolean|null} [isRepeat] Call isRepeat
              * @property {string|null} [trace] Call trace
@@ -3954,12 +3954,12 @@ export const quorate = $root.quorate = (() => {
             Call.prototype.accountPool = "";
 
             /**
-             * Call accountPrincipal.
-             * @member {string} accountPrincipal
+             * Call accountName.
+             * @member {string} accountName
              * @memberof quorate.member.Call
              * @instance
              */
-            Call.prototype.accountPrincipal = "";
+            Call.prototype.accountName = "";
 
             /**
              * Call isAdmission.
@@ -4067,8 +4067,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 25, wireType 0 =*/200).bool(message.tokenSeen);
                 if (message.accountPool != null && $Object.hasOwnProperty.call(message, "accountPool") && message.accountPool !== "")
                     writer.uint32(/* id 26, wireType 2 =*/210).string(message.accountPool);
-                if (message.accountPrincipal != null && $Object.hasOwnProperty.call(message, "accountPrincipal") && message.accountPrincipal !== "")
-                    writer.uint32(/* id 27, wireType 2 =*/218).string(message.accountPrincipal);
+                if (message.accountName != null && $Object.hasOwnProperty.call(message, "accountName") && message.accountName !== "")
+                    writer.uint32(/* id 27, wireType 2 =*/218).string(message.accountName);
                 if (message.isRepeat != null && $Object.hasOwnProperty.call(message, "isRepeat") && message.isRepeat !== false)
                     writer.uint32(/* id 28, wireType 0 =*/224).bool(message.isRepeat);
                 if (message.isAdmission != null && $Object.hasOwnProperty.call(message, "isAdmission") && message.isAdmission !== false)
@@ -4280,9 +4280,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 2)
                                 break;
                             if ((value = reader.stringVerify()).length)
-                                message.accountPrincipal = value;
+                                message.accountName = value;
                             else
-                                delete message.accountPrincipal;
+                                delete message.accountName;
                             continue;
                         }
                     case 29: {

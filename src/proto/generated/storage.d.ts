@@ -2154,8 +2154,8 @@ export namespace quorate {
             /** WatchStream protobuf. */
             protobuf: boolean;
 
-            /** WatchStream principal. */
-            principal: string;
+            /** WatchStream accountName. */
+            accountName: string;
 
             /** WatchStream verifiedCluster. */
             verifiedCluster: string;
@@ -2220,8 +2220,8 @@ export namespace quorate {
                 /** WatchStream protobuf */
                 protobuf?: (boolean|null);
 
-                /** WatchStream principal */
-                principal?: (string|null);
+                /** WatchStream accountName */
+                accountName?: (string|null);
 
                 /** WatchStream verifiedCluster */
                 verifiedCluster?: (string|null);

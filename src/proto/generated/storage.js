@@ -5649,7 +5649,7 @@ export const quorate = $root.quorate = (() => {
              * @property {boolean|null} [authRequired] WatchStream authRequired
              * @property {string|null} [user] WatchStream user
              * @property {boolean|null} [protobuf] WatchStream protobuf
-             * @property {string|null} [principal] WatchStream principal
+             * @property {string|null} [accountName] WatchStream accountName
              * @property {string|null} [verifiedCluster] WatchStream verifiedCluster
              * @property {number|Long|null} [verifiedExpires] WatchStream verifiedExpires
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
@@ -5773,12 +5773,12 @@ export const quorate = $root.quorate = (() => {
             WatchStream.prototype.protobuf = false;
 
             /**
-             * WatchStream principal.
-             * @member {string} principal
+             * WatchStream accountName.
+             * @member {string} accountName
              * @memberof quorate.storage.WatchStream
              * @instance
              */
-            WatchStream.prototype.principal = "";
+            WatchStream.prototype.accountName = "";
 
             /**
              * WatchStream verifiedCluster.
@@ -5835,8 +5835,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 10, wireType 2 =*/82).string(message.user);
                 if (message.protobuf != null && $Object.hasOwnProperty.call(message, "protobuf") && message.protobuf !== false)
                     writer.uint32(/* id 11, wireType 0 =*/88).bool(message.protobuf);
-                if (message.principal != null && $Object.hasOwnProperty.call(message, "principal") && message.principal !== "")
-                    writer.uint32(/* id 12, wireType 2 =*/98).string(message.principal);
+                if (message.accountName != null && $Object.hasOwnProperty.call(message, "accountName") && message.accountName !== "")
+                    writer.uint32(/* id 12, wireType 2 =*/98).string(message.accountName);
                 if (message.verifiedCluster != null && $Object.hasOwnProperty.call(message, "verifiedCluster") && message.verifiedCluster !== "")
                     writer.uint32(/* id 50, wireType 2 =*/402).string(message.verifiedCluster);
                 if (message.verifiedExpires != null && $Object.hasOwnProperty.call(message, "verifiedExpires") && (typeof message.verifiedExpires === "object" ? message.verifiedExpires.low || message.verifiedExpires.high : message.verifiedExpires !== 0))
@@ -5987,9 +5987,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 2)
                                 break;
                             if ((value = reader.stringVerify()).length)
-                                message.principal = value;
+                                message.accountName = value;
                             else
-                                delete message.principal;
+                                delete message.accountName;
                             continue;
                         }
                     case 50: {

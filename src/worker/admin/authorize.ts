@@ -5,7 +5,7 @@
  * on a single cluster also accept that cluster's own root user.
  */
 
-import { ADMIN_OWNER } from '../../base/accounts.ts'
+import { ADMIN_ACCOUNT } from '../../base/accounts.ts'
 import { textOf } from '../../base/bytes.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, EtcdError } from '../../errors/index.ts'
@@ -132,7 +132,7 @@ async function authorizeClusterRoot<E extends IdentityEnv>(
     // would keep the cluster awake, and fail during an outage.
     const scope = { ...context, target }
     const events = buildCall(Method.EVENTS, new Uint8Array(0), false, await readCallOptions(scope))
-    context.owner = scope.owner
+    context.account = scope.account
     bodyOrThrow(await callMember(context.ports.client(target, context), events, false))
     return ANONYMOUS
   } catch (e) {
@@ -211,6 +211,6 @@ export async function presentsRootPassword(
   const sent = /^Basic ([A-Za-z0-9+/=]{1,4096})$/i.exec(header)?.[1]
   if (sent === undefined || isCrossOrigin(context)) return false
   const isAdmin = await checkRootCredential(sent, password, context.network)
-  if (isAdmin) context.owner = ADMIN_OWNER
+  if (isAdmin) context.account = ADMIN_ACCOUNT
   return isAdmin
 }

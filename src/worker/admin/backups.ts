@@ -161,7 +161,7 @@ async function backUp(
   const revision = String(snapshot.revision)
   const backup = await planBackup(snapshot, {
     memory,
-    owner: { pool: cluster, principal: 'backups' },
+    account: { pool: cluster, name: 'backups' },
   })
   const key = `${cluster}/${backupName(snapshot, now, byClusterAdmin)}`
   await bucket.put(key, () => backup.chunks(FILE_CHUNK_BYTES), backup.databaseBytes + SHA_BYTES)

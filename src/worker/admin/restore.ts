@@ -198,8 +198,8 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
   const work = async (report: ProgressReporter): Promise<Response> => {
     const create = async (pending: ClusterRecord, cacheLifetimeMs: number | null = null) => {
       const request = { source, bump, skipHashCheck, force, report, cacheLifetimeMs }
-      const account = { memory: context.memory, owner: { pool: cluster, principal: 'restore' } }
-      const release = await holdMemory(account, RESTORE_MEMORY_BYTES)
+      const budget = { memory: context.memory, account: { pool: cluster, name: 'restore' } }
+      const release = await holdMemory(budget, RESTORE_MEMORY_BYTES)
       return importSnapshot(new Restore(context, pending), cluster, request).finally(release)
     }
     const extraParams = JSON.stringify([from, bump, skipHashCheck])

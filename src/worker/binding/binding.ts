@@ -12,8 +12,8 @@ import { isolateMemory } from '../../durable/memory.ts'
 import { Code, EtcdError, UnknownOutcome } from '../../errors/index.ts'
 import { rpcById } from '../../etcd/rpcs.ts'
 import { authRevision } from '../../types.ts'
+import { callerAccount } from '../context/caller-account.ts'
 import type { EdgePorts, RequestScope } from '../context/context.ts'
-import { memoryOwner } from '../context/memory-owner.ts'
 import { Subrequests } from '../context/subrequests.ts'
 import { Trace } from '../context/trace.ts'
 import { isAuthRequired } from '../identity/access-mode.ts'
@@ -142,7 +142,7 @@ export function requestScope<E extends BindingEnv>(
   const authRequired = isAuthRequired(env)
   const bound = parseRestrictions(props, env)
   const { target, verified } = bound
-  const owner = memoryOwner({ target, network: null, authRequired: false }, { verified })
+  const account = callerAccount({ target, network: null, authRequired: false }, { verified })
   return {
     env,
     startedAt: Date.now(),
@@ -161,8 +161,8 @@ export function requestScope<E extends BindingEnv>(
     subrequests: new Subrequests(env),
     timers: undefined,
     memory: isolateMemory(env),
-    owner,
-    bindingOwner: owner,
+    account,
+    bindingAccount: account,
   }
 }
 

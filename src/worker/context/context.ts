@@ -5,7 +5,7 @@
 
 import type { ClusterRecord } from '../../cluster/list.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
-import type { Memory, Owner } from '../../ports.ts'
+import type { Account, Memory } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
 import { authRevision } from '../../types.ts'
 import type {
@@ -97,11 +97,11 @@ export interface RequestScope<E = unknown> {
   readonly subrequests: Subrequests
   /** Set by a session, whose many calls share one platform timer. */
   readonly timers: SharedTimers | undefined
-  /** The isolate's memory budget. `owner` is charged for the memory that this caller uses. */
+  /** The isolate's memory budget. `account` is charged for the memory that this caller uses. */
   readonly memory: Memory
-  readonly owner: Owner
+  readonly account: Account
   /** Set if the caller is a binding. It has this one account, whatever credentials it sends. */
-  readonly bindingOwner?: Owner
+  readonly bindingAccount?: Account
 }
 
 export interface CallContext<E = unknown> extends RequestScope<E> {

@@ -5,7 +5,7 @@
  */
 import { accountKey } from '../../base/accounts.ts'
 import { JSON_SLICE_BYTES, MAX_ROUTING_CACHE_ENTRIES } from '../../limits.ts'
-import type { Owner } from '../../ports.ts'
+import type { Account } from '../../ports.ts'
 import { MESSAGE_OVERHEAD_BYTES } from '../service/responses.ts'
 import { pause } from '../transport/pause.ts'
 
@@ -77,11 +77,11 @@ const queues = new Map<string, ConversionQueue>()
  */
 export function convertFairly<T>(
   conversion: Conversion<T>,
-  owner: Owner,
+  account: Account,
   signal: AbortSignal,
 ): Promise<T> {
   // Keepalives do not wait for their own account's watches.
-  const key = `${owner.priority ?? ''} ${accountKey(owner)}`
+  const key = `${account.priority ?? ''} ${accountKey(account)}`
   let queue = queues.get(key)
   if (queue === undefined) {
     if (queues.size >= MAX_ROUTING_CACHE_ENTRIES)

@@ -37,7 +37,7 @@ export class RequestBody implements MessageStream {
   constructor(
     rpc: Rpc,
     body: ReadableStream<Uint8Array> | null,
-    { memory, owner, trace }: RequestScope,
+    { memory, account, trace }: RequestScope,
   ) {
     this.#trace = trace
     this.#rpc = rpc
@@ -46,7 +46,7 @@ export class RequestBody implements MessageStream {
       this.#isEvicted = true
       this.cancel()
     })
-    this.#reservation = memory.open(owner, onEvict, true)
+    this.#reservation = memory.open(account, onEvict, true)
   }
 
   /** Throws an EtcdError if the body is invalid, too large, too slow or cut off. */

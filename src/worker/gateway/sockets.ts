@@ -2,7 +2,7 @@
 
 import { closeCode, closeReason, streamError } from '../../base/status.ts'
 import { Code, Errors, EtcdError } from '../../errors/index.ts'
-import { callOwner } from '../../etcd/call-owner.ts'
+import { accountForMethod } from '../../etcd/call-account.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'
 import type { WatchEncoding } from '../../etcd/watch.ts'
@@ -11,9 +11,9 @@ import type { Reservation } from '../../ports.ts'
 import { frame, framedMessages } from '../../proto/frames.ts'
 import { checkEncoded } from '../../proto/json/encoded.ts'
 import { JsonRequestStream } from '../../proto/json/request-stream.ts'
+import { callerAccount } from '../context/caller-account.ts'
 import type { CallContext } from '../context/context.ts'
 import type { MemberSocket } from '../context/contract.ts'
-import { memoryOwner } from '../context/memory-owner.ts'
 import type { GatewayEnv, RequestContext } from '../http/request-context.ts'
 import { callContext } from '../http/request-context.ts'
 import { socketResponse } from '../http/response.ts'
@@ -57,8 +57,8 @@ async function relayedSocket(
 ): Promise<Response> {
   const context = await callContext(http, true)
   await checkCredentials(context)
-  const owner = callOwner(memoryOwner(context, context.options), rpc.member)
-  const stream = new SocketStream(rpc, { ...context, owner }, encoding)
+  const account = accountForMethod(callerAccount(context, context.options), rpc.member)
+  const stream = new SocketStream(rpc, { ...context, account }, encoding)
   const { 0: client, 1: server } = new WebSocketPair()
   server.binaryType = 'arraybuffer'
   server.accept()
@@ -89,7 +89,7 @@ export class SocketStream {
       Errors.tooManyRequests,
     )
     this.#requests = new MessageQueue(context, (error) => this.#responses.call.abort(error))
-    this.#incomplete = context.memory.open(context.owner, () => {
+    this.#incomplete = context.memory.open(context.account, () => {
       this.#parser.clear()
       this.#requests.end(Errors.tooManyRequests())
     })
@@ -126,7 +126,7 @@ export class SocketStream {
   /** Sends responses until the stream ends. An error is the last message. Never rejects. */
   async sendResponses(socket: Pick<MemberSocket, 'send' | 'close' | 'bufferedAmount'>) {
     const { signal, context } = this.#responses.call
-    const inFlight = context.memory.open(context.owner)
+    const inFlight = context.memory.open(context.account)
     try {
       for await (const batch of this.#responses)
         for (const response of batch) {
@@ -147,7 +147,7 @@ export class SocketStream {
     if (this.#encoding === 'protobuf') return frame(response)
     const { signal, context } = this.#responses.call
     const conversion = resultLineInSlices(this.#rpc, response, memory)
-    return decoder.decode(await convertFairly(conversion, context.owner, signal)).trimEnd()
+    return decoder.decode(await convertFairly(conversion, context.account, signal)).trimEnd()
   }
 
   #close(socket: Pick<MemberSocket, 'send' | 'close'>, error: EtcdError): void {

@@ -5,7 +5,7 @@
  */
 
 import { streamError } from '../../base/status.ts'
-import { callOwner } from '../../etcd/call-owner.ts'
+import { accountForMethod } from '../../etcd/call-account.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { checkMessageSize } from '../../etcd/rpcs.ts'
 import { readJSON } from '../../proto/json/protojson.ts'
@@ -31,7 +31,7 @@ const SHORT_BODY_BYTES = 1024
  */
 export async function postStream(rpc: Rpc, http: RequestContext<GatewayEnv>): Promise<Response> {
   const caller = await callContext(http)
-  const context = { ...caller, owner: callOwner(caller.owner, rpc.member) }
+  const context = { ...caller, account: accountForMethod(caller.account, rpc.member) }
   const request = rpc.requestStream ? null : await readRequest(rpc, http)
   try {
     if (request !== null) {
@@ -95,9 +95,9 @@ function toLineStream(
   responses: ResponseStream,
   onEnd: () => void,
 ): ReadableStream<Uint8Array> {
-  const { memory, owner, trace } = responses.call.context
+  const { memory, account, trace } = responses.call.context
   const { signal } = responses.call
-  const lineInFlight = memory.open(owner)
+  const lineInFlight = memory.open(account)
   let batch = first.values()
   let isCanceled = false
   const end = (): void => {
@@ -110,7 +110,7 @@ function toLineStream(
     for (;;) {
       const { value: response } = batch.next()
       if (response !== undefined)
-        return convertFairly(resultLineInSlices(rpc, response, lineInFlight), owner, signal)
+        return convertFairly(resultLineInSlices(rpc, response, lineInFlight), account, signal)
       const next = await responses.next()
       if (next.done) return null
       batch = next.value.values()

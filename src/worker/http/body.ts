@@ -20,10 +20,10 @@ export function hasSmallBody({ headers }: RequestContext): boolean {
 }
 
 /** Throws an EtcdError if the caller may not send a body of this size. */
-function checkSize(bytes: number, { owner }: RequestContext): void {
+function checkSize(bytes: number, { account }: RequestContext): void {
   if (bytes > MAX_JSON_BYTES) throw jsonTooLarge(bytes)
   // Only a login can be this large and be read before its caller is verified. No valid one is.
-  if (bytes > SMALL_BODY_BYTES && owner.pool === UNVERIFIED_POOL) throw Errors.authFailed()
+  if (bytes > SMALL_BODY_BYTES && account.pool === UNVERIFIED_POOL) throw Errors.authFailed()
 }
 
 /** Rejects with DeadlineExceeded if `reading` takes longer than BODY_TIMEOUT_MS. */
@@ -66,14 +66,14 @@ async function readLarge(
   expected: number,
   http: RequestContext,
 ): Promise<Uint8Array> {
-  const { memory, owner, request } = http
+  const { memory, account, request } = http
   /** Null after eviction or a disconnect. */
   let buffer: Uint8Array | null = EMPTY
   const drop = (): void => {
     buffer = null
     reservation.release()
   }
-  const reservation = memory.open(owner, drop)
+  const reservation = memory.open(account, drop)
   request.signal?.addEventListener('abort', drop, { once: true })
   const readAll = async (): Promise<Uint8Array> => {
     for (let length = 0; ; ) {

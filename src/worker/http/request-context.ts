@@ -2,7 +2,7 @@
 
 import { Errors } from '../../errors/index.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'
-import type { Owner } from '../../ports.ts'
+import type { Account } from '../../ports.ts'
 import type { CallContext, CallOptions, RequestScope } from '../context/context.ts'
 import { certificateUser } from '../identity/certificate.ts'
 import { type AccessContext, accessUser } from '../identity/cloudflare-access.ts'
@@ -24,7 +24,7 @@ export interface RequestContext<E = unknown> extends RequestScope<E> {
   /** The path without the prefix that named the target. Empty if there is only the prefix. */
   readonly path: string
   /** The account of the caller's network, until the caller has been authenticated. */
-  owner: Owner
+  account: Account
 }
 
 /** The configuration needed to serve RPCs over HTTP. */
@@ -58,7 +58,7 @@ export async function readCallOptions(
 
 /** The second half of {@link readCallOptions}: moves the request to the caller's account. */
 export async function admitRequest(http: RequestContext, options: CallOptions): Promise<void> {
-  if (!isLoginRequest(http)) http.owner = await admitCaller(http, options)
+  if (!isLoginRequest(http)) http.account = await admitCaller(http, options)
 }
 
 function isLoginRequest({ path }: RequestContext): boolean {
@@ -84,7 +84,7 @@ export async function identifyCaller(
   if (authRequired) trace.redactErrors()
   let options = callOptions(headers)
   // A binding's ports add its user to every call.
-  if (http.bindingOwner !== undefined) return options
+  if (http.bindingAccount !== undefined) return options
   checkBinary(headers)
   if (authRequired) options = { ...options, authRequired: true }
   // A sibling subdomain can set the `token` cookie, so it must not replace an Access identity.

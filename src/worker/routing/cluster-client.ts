@@ -10,8 +10,8 @@ import { type Code, Errors, EtcdError } from '../../errors/index.ts'
 import { hasFlag } from '../../etcd/methods.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
+import { needsUser, rememberUser } from '../context/caller-account.ts'
 import type { ClientCall, MemberClient, Target, VerifiedUser } from '../context/contract.ts'
-import { needsUser, rememberUser } from '../context/memory-owner.ts'
 import {
   callWithKnownToken,
   callWithNewToken,

@@ -2,7 +2,7 @@
  * Failover for reads that must not wait for a slow member. A late attempt keeps running while the
  * next voter gets the call too. See "Hedging" in docs/internals/edge.md.
  */
-import { ANONYMOUS_OWNER, accountKey } from '../../base/accounts.ts'
+import { ANONYMOUS_ACCOUNT, accountKey } from '../../base/accounts.ts'
 import { HEDGE_PAUSE_MS, HEDGE_WAIT_MS } from '../../limits.ts'
 import type { RoutingScope } from './caller.ts'
 import { CALL_RETRIES, type FailoverLimits, failOver, type MemberAttempt } from './failover.ts'
@@ -67,7 +67,7 @@ class HedgedCall<T> {
   constructor(limits: HedgeLimits, attempt: HedgedAttempt<T>) {
     this.#limits = limits
     this.#attempt = attempt
-    this.#pauseKey = `${limits.clusterKey} ${accountKey(limits.caller.owner ?? ANONYMOUS_OWNER)}`
+    this.#pauseKey = `${limits.clusterKey} ${accountKey(limits.caller.account ?? ANONYMOUS_ACCOUNT)}`
   }
 
   async run(addresses: readonly MemberAddress[]): Promise<T | null> {

@@ -2,15 +2,15 @@
  * Sends a call to a single member. This module also tracks member health, and the leader and
  * membership of each cluster, to decide which member to try first.
  */
-import { ANONYMOUS_OWNER, accountKey } from '../../base/accounts.ts'
+import { ANONYMOUS_ACCOUNT, accountKey } from '../../base/accounts.ts'
 import { EDGE_ORIGIN } from '../../cluster/names.ts'
 import { isolateMemory } from '../../durable/memory.ts'
 import { memberStub, unusableJurisdiction } from '../../durable/stub.ts'
 import { Code } from '../../errors/index.ts'
-import { callOwner } from '../../etcd/call-owner.ts'
+import { accountForMethod } from '../../etcd/call-account.ts'
 import type { Lane } from '../../etcd/methods.ts'
 import { MAX_ROUTING_CACHE_ENTRIES, PRELOAD_AFTER_MS } from '../../limits.ts'
-import type { Memory, Owner } from '../../ports.ts'
+import type { Account, Memory } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import {
   type BatchSender,
@@ -128,7 +128,7 @@ export async function sendToMember(
   }
   const sender = new RequestSender(address, cluster, caller, call)
   const isAlone = unbatched || call.method === Method.NEXT
-  const batcher = isAlone ? new CallBatcher() : getBatcher(`${lane} ${accountKey(sender.owner)}`)
+  const batcher = isAlone ? new CallBatcher() : getBatcher(`${lane} ${accountKey(sender.account)}`)
   const first = await batcher.send(call, deadline, sender)
   const outcome =
     first.kind === 'responded' && first.response.deferred
@@ -239,7 +239,7 @@ function getBatcher(key: string): CallBatcher {
  */
 class RequestSender implements BatchSender {
   readonly memory: Memory
-  readonly owner: Owner
+  readonly account: Account
   readonly #address: MemberAddress
   readonly #cluster: string
   readonly #caller: RoutingScope
@@ -249,7 +249,7 @@ class RequestSender implements BatchSender {
 
   constructor(address: MemberAddress, cluster: string, caller: RoutingScope, call: Call) {
     this.memory = caller.memory ?? isolateMemory(caller.env)
-    this.owner = callOwner(caller.owner ?? ANONYMOUS_OWNER, call.method)
+    this.account = accountForMethod(caller.account ?? ANONYMOUS_ACCOUNT, call.method)
     this.#address = address
     this.#cluster = cluster
     this.#caller = caller

@@ -1,12 +1,12 @@
 /** Admits callers to their accounts (base/accounts.ts), and notices when they lose access. */
 
 import {
-  ADMIN_OWNER,
+  ADMIN_ACCOUNT,
   accountKey,
   isSameAccount,
   UNVERIFIED_POOL,
-  userOfPrincipal,
-  userOwner,
+  userAccount,
+  userOfAccount,
 } from '../../base/accounts.ts'
 import { isApiKey } from '../../base/api-key.ts'
 import { Code, Errors } from '../../errors/index.ts'
@@ -14,12 +14,12 @@ import { decodeCachedCopy } from '../../etcd/cache.ts'
 import { decode, encode } from '../../etcd/codec.ts'
 import { checkRange } from '../../etcd/rpcs.ts'
 import { MAX_ROUTING_CACHE_ENTRIES, RESERVATION_TOUCH_MS } from '../../limits.ts'
-import type { Owner } from '../../ports.ts'
+import type { Account } from '../../ports.ts'
 import { authRevision } from '../../types.ts'
+import { callerAccount } from '../context/caller-account.ts'
 import type { CallOptions, RequestScope } from '../context/context.ts'
 import { DEFAULT_OPTIONS } from '../context/context.ts'
 import { type CallResponse, type MemberClient, Method } from '../context/contract.ts'
-import { memoryOwner } from '../context/memory-owner.ts'
 import { reasonOf } from '../context/reason.ts'
 import { audit, authMethodOf } from '../logging/audit.ts'
 import { bodyOrThrow, buildCall, callMember, requestAdmission } from './members.ts'
@@ -31,15 +31,15 @@ const checkedAt = new Map<string, number>()
  * Returns the caller's account. If the deployment requires authentication and this isolate does not
  * know the credentials, a member checks them first. Throws an EtcdError if it rejects them.
  */
-export async function admitCaller(scope: RequestScope, options: CallOptions): Promise<Owner> {
-  const owner = memoryOwner(scope, options)
-  if (owner.pool !== UNVERIFIED_POOL) return owner
+export async function admitCaller(scope: RequestScope, options: CallOptions): Promise<Account> {
+  const account = callerAccount(scope, options)
+  if (account.pool !== UNVERIFIED_POOL) return account
   // One member alone cannot tell a forged API key from one that is newer than its log.
   const target = isApiKey(options.token) ? { ...scope.target, member: null } : scope.target
-  const client = scope.ports.client(target, { ...scope, owner })
+  const client = scope.ports.client(target, { ...scope, account })
   const response = await requestAdmission('anyone', client, { ...options, minRevision: 0 })
   await throwIfRejected(scope, options, response)
-  return userOwner(scope.target.cluster, response.user ?? '')
+  return userAccount(scope.target.cluster, response.user ?? '')
 }
 
 /** Reports whether `refreshAsAdmission` may apply, before the request has been read. */
@@ -48,7 +48,7 @@ export function isNewApiKey(scope: RequestScope, options: CallOptions): boolean 
     isApiKey(options.token) &&
     scope.target.member === null &&
     options.minRevision === 0 &&
-    memoryOwner(scope, options).pool === UNVERIFIED_POOL
+    callerAccount(scope, options).pool === UNVERIFIED_POOL
   )
 }
 
@@ -63,7 +63,10 @@ export async function refreshAsAdmission(
 ): Promise<Uint8Array | null> {
   checkRange(request)
   if (decodeCachedCopy(request) === null) return null
-  const client = scope.ports.client(scope.target, { ...scope, owner: memoryOwner(scope, options) })
+  const client = scope.ports.client(scope.target, {
+    ...scope,
+    account: callerAccount(scope, options),
+  })
   const call = { ...buildCall(Method.RANGE, request, false, options), isAdmission: true }
   const response = await callMember(client, call, options.ownTimeout)
   await throwIfRejected(scope, options, response)
@@ -93,9 +96,12 @@ async function throwIfRejected(
  * Ends this isolate's connections of the user that an AuthUserDeleteRequest has deleted. Users who
  * delete themselves are left to `checkUserExists`, so that they get their response.
  */
-export function onUserDeleted(request: Uint8Array, { target, memory, owner }: RequestScope): void {
-  const deleted = userOwner(target.cluster, decode('AuthUserDeleteRequest', request).name)
-  if (!isSameAccount(deleted, owner)) memory.evict(deleted)
+export function onUserDeleted(
+  request: Uint8Array,
+  { target, memory, account }: RequestScope,
+): void {
+  const deleted = userAccount(target.cluster, decode('AuthUserDeleteRequest', request).name)
+  if (!isSameAccount(deleted, account)) memory.evict(deleted)
 }
 
 /**
@@ -110,13 +116,13 @@ export function checkCaller(scope: RequestScope, token: string | null, end: () =
 
 /** Ends the connections of the scope's user if another isolate has deleted it. */
 function checkUserExists(scope: RequestScope): void {
-  const { owner, memory } = scope
-  const user = userOfPrincipal(owner.principal)
-  const key = accountKey(owner)
+  const { account, memory } = scope
+  const user = userOfAccount(account.name)
+  const key = accountKey(account)
   if (user === null || Date.now() - (checkedAt.get(key) ?? 0) < RESERVATION_TOUCH_MS / 2) return
   void isDeleted(scope, user).then((deleted) => {
     recordCheck(key)
-    if (deleted) memory.evict(owner)
+    if (deleted) memory.evict(account)
   })
 }
 
@@ -155,7 +161,7 @@ function checkingClient(scope: RequestScope): MemberClient {
   const target = { cluster: scope.target.cluster, member: null }
   return scope.ports.client(target, {
     ...scope,
-    owner: ADMIN_OWNER,
+    account: ADMIN_ACCOUNT,
     network: null,
     signal: undefined,
   })

@@ -20,7 +20,7 @@ import { ETCD_CLUSTER_VERSION, ETCD_STORAGE_VERSION } from '../../version.ts'
 import type { CallOptions } from '../context/context.ts'
 import { type MemberClient, Method } from '../context/contract.ts'
 import { holdMemory } from './hold-memory.ts'
-import type { Account } from './long-response.ts'
+import type { AccountBudget } from './long-response.ts'
 import { buildCall, callMember, responseError } from './members.ts'
 import { fetchNextPart } from './paging.ts'
 import { Sha256 } from './sha256.ts'
@@ -74,9 +74,9 @@ export interface BackupFile {
 export async function openBackup(
   client: MemberClient,
   options: CallOptions,
-  account: Account,
+  budget: AccountBudget,
 ): Promise<BackupFile> {
-  return planBackup(await pinSnapshot(client, options), account)
+  return planBackup(await pinSnapshot(client, options), budget)
 }
 
 /**
@@ -177,9 +177,12 @@ export async function isUnchanged(
 }
 
 /** Runs the first pass over the rows, which computes the layout of the file. */
-export async function planBackup(snapshot: PinnedSnapshot, account: Account): Promise<BackupFile> {
+export async function planBackup(
+  snapshot: PinnedSnapshot,
+  budget: AccountBudget,
+): Promise<BackupFile> {
   async function* pass(sizes: boolean): AsyncGenerator<Uint8Array> {
-    const release = await holdMemory(account, BACKUP_MEMORY_BYTES, BACKUP_MEMORY_BYTES)
+    const release = await holdMemory(budget, BACKUP_MEMORY_BYTES, BACKUP_MEMORY_BYTES)
     try {
       yield* snapshot.rows(sizes)
     } finally {

@@ -63,12 +63,12 @@ export async function forward(
   encoding: ResponseEncoding,
 ): Promise<EncodedResponse> {
   validate(rpc, request)
-  const { options, memory, owner } = context
+  const { options, memory, account } = context
   const client = context.ports.client(context.target, context)
   const response = await auditAndCall(rpc, method, request, client, context)
   if (rpc.name === 'UserDelete' && responseError(response) === null) onUserDeleted(request, context)
   const isCallerWaiting = (): boolean => !context.signal?.aborted
-  return respond(rpc, response, { client, options, memory, owner, isCallerWaiting }, encoding)
+  return respond(rpc, response, { client, options, memory, account, isCallerWaiting }, encoding)
 }
 
 /** Sends a request to a member, and logs it if it is an audited change. */

@@ -15,7 +15,7 @@ import {
   PAGE_HOLD_MS,
   RESPONSE_COPIES,
 } from '../../limits.ts'
-import type { Memory, Owner } from '../../ports.ts'
+import type { Account, Memory } from '../../ports.ts'
 import { abortedResponseError } from './truncation.ts'
 
 /** The largest page as JSON. Base64 needs four bytes for three. */
@@ -37,13 +37,13 @@ export interface PageSource {
 }
 
 /** The memory account of a response's client. */
-export interface Account {
+export interface AccountBudget {
   readonly memory: Memory
-  readonly owner: Owner
+  readonly account: Account
 }
 
 /**
- * Returns the response as a stream, or null if it exceeds the owner's memory share. The stream
+ * Returns the response as a stream, or null if it exceeds the account's memory share. The stream
  * holds one page at a time, and frees it before waiting for memory for the next page.
  *
  * The stream fails if the source fails, if it takes longer than LONG_RESPONSE_MS, or if the client
@@ -54,14 +54,14 @@ export function longResponse(
   first: Uint8Array,
   admitted: number,
   source: PageSource,
-  { memory, owner }: Account,
+  { memory, account }: AccountBudget,
 ): ReadableStream<Uint8Array> | null {
   const deadline = Date.now() + LONG_RESPONSE_MS
   const ended = new AbortController()
   let rest = first
   let isEvicted = false
   let controller: ReadableStreamDefaultController<Uint8Array> | null = null
-  const reservation = memory.open(owner, () => {
+  const reservation = memory.open(account, () => {
     isEvicted = true
     rest = EMPTY
   })

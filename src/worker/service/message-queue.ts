@@ -2,7 +2,7 @@
 
 import { Errors, type EtcdError } from '../../errors/index.ts'
 import { STREAM_BATCH_BYTES } from '../../limits.ts'
-import type { Memory, Owner, Reservation } from '../../ports.ts'
+import type { Account, Memory, Reservation } from '../../ports.ts'
 import type { RequestScope } from '../context/context.ts'
 import { inOwnRequest } from './in-own-request.ts'
 import type { MessageStream, StreamBatch } from './responses.ts'
@@ -24,7 +24,7 @@ export class MessageQueue implements MessageStream {
 
   /** `onEvict` is called if the budget takes the queue's memory back. */
   constructor(
-    { memory, owner }: Pick<RequestScope, 'memory' | 'owner'>,
+    { memory, account }: Pick<RequestScope, 'memory' | 'account'>,
     onEvict: (error: EtcdError) => void,
   ) {
     const notify = inOwnRequest(() => onEvict(Errors.tooManyRequests()))
@@ -33,13 +33,13 @@ export class MessageQueue implements MessageStream {
       notify()
     }
     this.#memory = memory
-    this.#reservation = memory.open(owner, this.#evict)
+    this.#reservation = memory.open(account, this.#evict)
   }
 
-  /** Moves the queue to another owner's share. */
-  chargeTo(owner: Owner): void {
+  /** Moves the queue to another account's share. */
+  chargeTo(account: Account): void {
     this.#reservation.release()
-    this.#reservation = this.#memory.open(owner, this.#evict)
+    this.#reservation = this.#memory.open(account, this.#evict)
     if (!this.#reservation.tryResize(this.#bytes)) this.abort(Errors.tooManyRequests())
   }
 

@@ -15,7 +15,7 @@ import type { CallOptions } from '../context/context.ts'
 import type { CallResponse, ClientCall, MemberClient } from '../context/contract.ts'
 import { Method } from '../context/contract.ts'
 import { pause, withJitter } from '../transport/pause.ts'
-import { type Account, longResponse, type PageSource } from './long-response.ts'
+import { type AccountBudget, longResponse, type PageSource } from './long-response.ts'
 import { bodyOrThrow, buildCall, responseError } from './members.ts'
 import type { EncodedResponse } from './responses.ts'
 
@@ -114,7 +114,7 @@ const NO_PAGES: PageSource = {
 }
 
 /** The call whose response is being sent. */
-export interface Paging extends Account {
+export interface Paging extends AccountBudget {
   readonly client: MemberClient
   readonly options: CallOptions
   /** Reports whether the caller is still waiting for the rest of the response. */

@@ -33,7 +33,7 @@ export class RunningCall<E = unknown> {
   /** Throws an EtcdError if the caller is over its memory budget. */
   constructor(context: CallContext<E>, requestBytes = 0) {
     const onEvict = inOwnRequest(() => this.abort(Errors.tooManyRequests()))
-    this.#reservation = context.memory.open(context.owner, onEvict, true)
+    this.#reservation = context.memory.open(context.account, onEvict, true)
     const { ownTimeout, timeoutMs, resumeAfter } = context.options
     this.#charged.response = resumeAfter?.length ?? 0
     this.charge('request', requestBytes)

@@ -44,10 +44,10 @@ export class Outbox {
   #waiters: (() => void)[] = []
 
   /** `onStalled` is called if the client has stopped reading and the session must end. */
-  constructor(socket: SessionSocket, { memory, owner }: RequestScope, onStalled: () => void) {
+  constructor(socket: SessionSocket, { memory, account }: RequestScope, onStalled: () => void) {
     this.#socket = socket
     this.#onStalled = onStalled
-    this.#reservation = memory.open(owner, () => {
+    this.#reservation = memory.open(account, () => {
       this.#isEvicted = true
     })
   }

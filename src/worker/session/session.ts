@@ -8,7 +8,7 @@
 import { UNVERIFIED_POOL } from '../../base/accounts.ts'
 import { httpStatus } from '../../base/status.ts'
 import { Code, Errors, EtcdError } from '../../errors/index.ts'
-import { callOwner } from '../../etcd/call-owner.ts'
+import { accountForMethod } from '../../etcd/call-account.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'
 import { rpcById } from '../../etcd/rpcs.ts'
@@ -33,9 +33,9 @@ import {
   type SessionRequest,
   VERSION,
 } from '../../proto/session.ts'
+import { callerAccount } from '../context/caller-account.ts'
 import type { CallerIdentity, CallOptions, RequestScope } from '../context/context.ts'
 import { DEFAULT_OPTIONS } from '../context/context.ts'
-import { memoryOwner } from '../context/memory-owner.ts'
 import { SharedTimers } from '../context/shared-timers.ts'
 import type { SubrequestEnv } from '../context/subrequests.ts'
 import { Subrequests } from '../context/subrequests.ts'
@@ -111,7 +111,7 @@ export class Session implements ClientMessageReader, SessionCallHost {
     this.#isProxy = opener === 'proxy'
     this.#openerToken = opener === 'proxy' ? null : opener.token
     const onEvict = inOwnRequest(() => this.close(GOING_AWAY, 'the session was evicted'))
-    this.#reservation = scope.memory.open(scope.owner, onEvict, true)
+    this.#reservation = scope.memory.open(scope.account, onEvict, true)
     if (!this.#reservation.tryResize(SESSION_BYTES)) throw Errors.tooManyRequests()
     this.#socket = socket
     const subrequests = new Subrequests(scope.env, () => {
@@ -258,9 +258,10 @@ export class Session implements ClientMessageReader, SessionCallHost {
     if (login === undefined) throw Errors.invalidAuthToken()
     if (rpc.requestStream && !call.isJSON) {
       // More requests may follow in the same message, before the login has been verified.
-      const { memory, owner } = this.#scope
-      call.requests = new MessageQueue({ memory, owner: callOwner(owner, rpc.member) }, (error) =>
-        call.fail(error),
+      const { memory, account } = this.#scope
+      call.requests = new MessageQueue(
+        { memory, account: accountForMethod(account, rpc.member) },
+        (error) => call.fail(error),
       )
       call.onRequest(call.takeRequest(rpc), false)
     }
@@ -269,17 +270,17 @@ export class Session implements ClientMessageReader, SessionCallHost {
     const { token, verified } = identityAtStart(identity)
     const options = { ...callOptions, token, verified, authRequired: scope.authRequired }
     // A gRPC proxy without the secret opens its session as one client, and shares it with others.
-    let account = loginId === 0 ? scope.owner : memoryOwner(scope, options)
-    if (account.pool === UNVERIFIED_POOL) {
-      call.requests?.chargeTo(account)
-      account = await admitCaller(scope, options)
+    let admitted = loginId === 0 ? scope.account : callerAccount(scope, options)
+    if (admitted.pool === UNVERIFIED_POOL) {
+      call.requests?.chargeTo(admitted)
+      admitted = await admitCaller(scope, options)
     }
-    const owner = callOwner(account, rpc.member)
-    call.requests?.chargeTo(owner)
+    const account = accountForMethod(admitted, rpc.member)
+    call.requests?.chargeTo(account)
     // Signals are expensive in workerd. Forwarded unary calls do not need one, because they time
     // out anyway.
     const signal = rpc.member === null || call.requests !== null ? call.signal : undefined
-    await serveCall(rpc, call, { ...scope, owner, trace: call.trace, signal, options })
+    await serveCall(rpc, call, { ...scope, account, trace: call.trace, signal, options })
   }
 
   request(id: number, message: Uint8Array, isLast: boolean): void {

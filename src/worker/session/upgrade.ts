@@ -1,8 +1,8 @@
 /** Opens the WebSocket of a session. */
 
-import { PROXY_OWNER } from '../../base/accounts.ts'
+import { PROXY_ACCOUNT } from '../../base/accounts.ts'
+import { callerAccount } from '../context/caller-account.ts'
 import type { CallerIdentity, RequestScope } from '../context/context.ts'
-import { memoryOwner } from '../context/memory-owner.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { callContext } from '../http/request-context.ts'
 import { socketResponse } from '../http/response.ts'
@@ -15,12 +15,12 @@ import { Session } from './session.ts'
 export async function sessionSocket(http: RequestContext<SessionEnv>): Promise<Response> {
   // The gRPC proxy needs no token: each of its calls names a login, which is authenticated.
   if (await isFromProxy(http.headers.get(CLIENT_HEADER), http.env))
-    return socketResponse(openSession({ ...http, owner: PROXY_OWNER }, 'proxy'), http.headers)
+    return socketResponse(openSession({ ...http, account: PROXY_ACCOUNT }, 'proxy'), http.headers)
   const context = await callContext(http, true)
   await checkCredentials(context)
-  // Recompute the owner, because the check has revealed the token's user.
-  const owner = memoryOwner(context, context.options)
-  return socketResponse(openSession({ ...context, owner }, context.options), http.headers)
+  // Recompute the account, because the check has revealed the token's user.
+  const account = callerAccount(context, context.options)
+  return socketResponse(openSession({ ...context, account }, context.options), http.headers)
 }
 
 /** Starts a session and returns the client's end of its socket. Throws an EtcdError. */

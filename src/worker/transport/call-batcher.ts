@@ -26,7 +26,7 @@ import {
   MAX_PAGE_BYTES,
   RESPONSE_COPIES,
 } from '../../limits.ts'
-import type { Memory, Owner, Reservation } from '../../ports.ts'
+import type { Account, Memory, Reservation } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
 import type { SharedTimers } from '../context/shared-timers.ts'
@@ -99,8 +99,8 @@ export type SendOutcome =
  */
 export interface BatchSender {
   readonly memory: Memory
-  /** The owner that is charged for the call's memory. */
-  readonly owner: Owner
+  /** The account that is charged for the call's memory. */
+  readonly account: Account
   /** Sends one batch of calls to the object and resolves with the bytes of the response. */
   post(body: Uint8Array<ArrayBuffer>): Promise<Uint8Array>
   waitUntil(promise: Promise<unknown>): void
@@ -158,7 +158,7 @@ export class CallBatcher {
   /** Sends `call` in the next batch and waits until `deadline`, in milliseconds since the epoch. */
   async send(call: Call, deadline: number, sender: BatchSender): Promise<SendOutcome> {
     const bytes = (call.body?.length ?? 0) + (call.token?.length ?? 0) + 64
-    const reservation = sender.memory.open(sender.owner)
+    const reservation = sender.memory.open(sender.account)
     // The request is copied into its batch.
     if (!reservation.tryResize(CALL_OVERHEAD_BYTES + 2 * bytes)) return { kind: 'rejected' }
     const waiter: Waiter = {
@@ -281,7 +281,7 @@ export class CallBatcher {
       waiters,
       sentAt: Date.now(),
       expires: Math.max(...waiters.map((waiter) => waiter.expires)),
-      reservation: sender.memory.open(sender.owner),
+      reservation: sender.memory.open(sender.account),
     }
     this.#inFlight.add(batch)
     this.#pacer.onSent(batch.sentAt)
@@ -363,8 +363,8 @@ export class CallBatcher {
  * Adds the account to a call. A write also gets its send time on the member's clock, so that the
  * member can tell how long it was delayed. A retry keeps the time from when its age was measured.
  */
-function stamp(call: Call, now: number, { owner, clockOffset }: BatchSender): Call {
-  const stamped = { ...call, accountPool: owner.pool, accountPrincipal: owner.principal }
+function stamp(call: Call, now: number, { account, clockOffset }: BatchSender): Call {
+  const stamped = { ...call, accountPool: account.pool, accountName: account.name }
   if (call.requestId?.length) stamped.sentAt = (toNumber(call.sentAt) || now) + clockOffset
   return stamped
 }
@@ -387,13 +387,13 @@ function release(waiter: Waiter): void {
 function reserveResponses(
   calls: readonly Call[],
   reservation: Reservation,
-  { memory, owner }: BatchSender,
+  { memory, account }: BatchSender,
   batchesInFlight: number,
 ): number {
   // The reader of a paged response has already reserved the next page (service/long-response.ts).
   if (calls[0]?.method === Method.NEXT) return MAX_PAGE_BYTES
   // Responses to unverified callers are tiny, and their pool has no memory to spare.
-  if (owner.pool === UNVERIFIED_POOL) return 0
+  if (account.pool === UNVERIFIED_POOL) return 0
   const bytes = Math.floor(Math.min(BATCH_RESPONSE_BYTES, memory.spare / 16) / batchesInFlight)
   reservation.resize((RESPONSE_COPIES - 1) * bytes)
   return bytes

@@ -40,7 +40,7 @@ export async function fetchDeferred(
   sender: BatchSender,
 ): Promise<SendOutcome> {
   const { signal } = sender
-  const reservation = sender.memory.open(sender.owner)
+  const reservation = sender.memory.open(sender.account)
   // The request stays in memory, because it may have to be sent to another member.
   const requestBytes = CALL_OVERHEAD_BYTES + (call.body?.length ?? 0)
   reservation.resize(requestBytes)

@@ -132,9 +132,9 @@ test.each([
     const seconds = 30
     for (let tick = 0; tick < 10 * seconds; tick++) {
       for (let i = 0; i < 5; i++)
-        flooded.push(cluster[target].send({ ...write(), accountPrincipal: 'attacker' }))
+        flooded.push(cluster[target].send({ ...write(), accountName: 'attacker' }))
       if (tick >= 20 && tick % 4 === 0)
-        own.push(cluster.leader.send(put('own', 'v', { accountPrincipal: 'victim' })))
+        own.push(cluster.leader.send(put('own', 'v', { accountName: 'victim' })))
       cluster.run(100)
     }
     cluster.run(1000)

@@ -21,8 +21,8 @@ test('caches count against the budget and are evicted when a caller needs the me
   cluster.run(3 * STALLED_MS)
   const { memory } = m1.instance
   expect(memory.used).toBeGreaterThan(10 * VALUE.length)
-  const caller = memory.open({ pool: 'other', principal: '' })
-  const elsewhere = memory.open({ pool: 'third', principal: '' })
+  const caller = memory.open({ pool: 'other', name: '' })
+  const elsewhere = memory.open({ pool: 'third', name: '' })
   elsewhere.resize(10 * MiB)
   expect(caller.tryResize(55 * MiB)).toBe(true)
   elsewhere.release()
@@ -39,7 +39,7 @@ test('a follower and a leader whose budgets are full still replicate, without ca
   const { leader } = cluster
   const [full, caller] = cluster.bothFollowers
   for (const { instance } of [leader, full])
-    instance.memory.open({ pool: 'other', principal: '' }).resize(instance.memory.limit)
+    instance.memory.open({ pool: 'other', name: '' }).resize(instance.memory.limit)
   write(caller)
   cluster.run(1000)
   for (const member of [leader, full]) {

@@ -44,7 +44,7 @@ test.each([
   let rejected = 0
   const count = call.method === Method.LEASE_KEEP_ALIVES ? 30 : MAX_WAITING_CALLS
   follower.node.call(
-    Array.from({ length: count }, () => ({ ...call, accountPrincipal: 'attacker' })),
+    Array.from({ length: count }, () => ({ ...call, accountName: 'attacker' })),
     (_, response) => void (response?.reason === 'tooManyRequests' && rejected++),
   )
   const others = [keepAlive(7), timeToLive(7)].map((other) => follower.send(other))

@@ -272,11 +272,11 @@ test('a member in safe mode serves stale data at once, and stays asleep', () => 
 
 test('a flood of refreshes is shed, while other users and other calls are served', () => {
   const { m1 } = createCluster({ size: 1 })
-  const flood = () => m1.tryCall({ ...REFRESH, accountPrincipal: 'flood' })?.reason
+  const flood = () => m1.tryCall({ ...REFRESH, accountName: 'flood' })?.reason
   const reasons = Array.from({ length: MAX_REFRESHES_PER_SECOND + 1 }, flood)
   expect(reasons.indexOf('tooManyRequests')).toBe(MAX_REFRESHES_PER_SECOND)
-  expect(m1.tryCall({ ...REFRESH, accountPrincipal: 'flood' })?.retryAfterMs).toBe(1008)
-  m1.call({ ...REFRESH, accountPrincipal: 'other' })
+  expect(m1.tryCall({ ...REFRESH, accountName: 'flood' })?.retryAfterMs).toBe(1008)
+  m1.call({ ...REFRESH, accountName: 'other' })
   m1.put('k2')
   expect(m1.get('k2', { serializable: true })).toBe('v')
 })

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { SLEEP_ENTRIES } from '../../../src/limits.ts'
-import { Sleep, type SleepOwner } from '../../../src/member/sleep/sleep-protocol.ts'
+import { Sleep, type SleepParent } from '../../../src/member/sleep/sleep-protocol.ts'
 import type { Clock } from '../../../src/ports.ts'
 import { callOutcome, rejectionMessage } from '../../harness/call-errors.ts'
 import { Cluster } from '../../harness/cluster.ts'
@@ -93,7 +93,7 @@ test('an incarnation that stops during a tick leaves no timer behind', () => {
     },
   }
   const options = { tickMs: 100, sleepAfterTicks: 10 }
-  const sleep = new Sleep(owner as unknown as SleepOwner, clock as unknown as Clock, options)
+  const sleep = new Sleep(owner as unknown as SleepParent, clock as unknown as Clock, options)
   sleep.wake('write')
   timers.shift()?.()
   expect(timers).toEqual([])

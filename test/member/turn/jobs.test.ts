@@ -1,6 +1,6 @@
 /** Large responses: a member holds only a few at a time and never reports a wrong outcome. */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { ANONYMOUS_OWNER } from '../../../src/base/accounts.ts'
+import { ANONYMOUS_ACCOUNT } from '../../../src/base/accounts.ts'
 import { CallServer } from '../../../src/durable/call-server.ts'
 import * as convert from '../../../src/etcd/convert.ts'
 import {
@@ -137,7 +137,7 @@ test('a member holds a few large responses at a time and builds the rest as they
   for (let reply = ready.shift(); reply !== undefined; reply = ready.shift(), fetched++) {
     expect(m1.instance.memory.used).toBeLessThan(MEMORY_BUDGET_BYTES)
     // An edge in the same isolate must be able to reserve memory for the response.
-    const atEdge = m1.instance.memory.open(ANONYMOUS_OWNER)
+    const atEdge = m1.instance.memory.open(ANONYMOUS_ACCOUNT)
     expect(atEdge.tryResize(2 * (reply.size ?? 0))).toBe(true)
     const response = await send({ method: Method.NEXT, body: reply.next ?? EMPTY }, reply.size ?? 0)
     atEdge.release()
@@ -337,7 +337,7 @@ describe('many concurrent large ranges', () => {
 
   test("from one user do not delay another user's", () => {
     const as = (user: string, call: quorate.member.ICall): quorate.member.ICall => {
-      return { ...call, verified: { user, revision: 0 }, accountPrincipal: user }
+      return { ...call, verified: { user, revision: 0 }, accountName: user }
     }
     const change = (method: number, message: { finish(): Uint8Array }): void => {
       const { response } = callMember(as('root', callOf(method, message.finish())))
@@ -402,7 +402,7 @@ test('a user whose share is used up by small responses can still write', () => {
   m1.put('small', 'v'.repeat(SMALL_RESPONSE_BYTES / 2))
   const { memory } = m1.instance
   const unread = Array.from({ length: memory.limit / 1024 }, () =>
-    memory.open(ANONYMOUS_OWNER),
+    memory.open(ANONYMOUS_ACCOUNT),
   ).filter((reservation) => reservation.tryResize(1024))
   const pending = callMember(
     callOf(Method.RANGE, convert.encodeRangeRequest(rangeRequest({ key: bytes('small') }))),

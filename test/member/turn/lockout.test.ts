@@ -98,13 +98,13 @@ class Target {
 
   /** Returns what the edge adds to a user's calls. */
   logIn(name: string): CallMetadata {
-    return { ...auth.login(this.cluster, name), accountPool: 'default', accountPrincipal: name }
+    return { ...auth.login(this.cluster, name), accountPool: 'default', accountName: name }
   }
 
   /** Like `logIn`, with a new API key. */
   withApiKey(user: string, root: CallMetadata): CallMetadata {
     const response = this.cluster.m1.call(auth.createApiKey(`key${++this.#keys}`, user, root))
-    return { token: auth.tokenOf(response), accountPool: 'default', accountPrincipal: user }
+    return { token: auth.tokenOf(response), accountPool: 'default', accountName: user }
   }
 
   /** Returns a function that reports the work of the busiest member from now on. */

@@ -126,7 +126,7 @@ export class WatchRig {
     now: () => this.now,
     setTimer: () => 0,
   })
-  readonly #otherTenant = this.budget.open({ pool: 'other', principal: '' })
+  readonly #otherTenant = this.budget.open({ pool: 'other', name: '' })
   main = new TestDb()
   watches: Watches
   now = NOW

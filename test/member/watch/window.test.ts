@@ -2,7 +2,7 @@
 
 // @module-tag slow
 import { expect, it } from 'vitest'
-import { ANONYMOUS_OWNER, MEMBERS_OWNER } from '../../../src/base/accounts.ts'
+import { ANONYMOUS_ACCOUNT, MEMBERS_ACCOUNT } from '../../../src/base/accounts.ts'
 import { STALLED_MS } from '../../../src/base/memory-budget.ts'
 import {
   MEMORY_BUDGET_BYTES,
@@ -40,10 +40,10 @@ function setUp(acks: boolean) {
   /** Another cluster takes all but 100 kB of the free memory. */
   const exhaustMemory = () => {
     const { memory } = m1.instance
-    const other = memory.open({ pool: 'other', principal: '' })
+    const other = memory.open({ pool: 'other', name: '' })
     // This fails, after evicting the member's caches.
     cluster.run(STALLED_MS)
-    memory.open(MEMBERS_OWNER).tryResize(memory.limit)
+    memory.open(MEMBERS_ACCOUNT).tryResize(memory.limit)
     other.resize(memory.limit - memory.used - 100_000)
     return other
   }
@@ -107,7 +107,7 @@ it('a stalled reader is evicted early if another caller needs its memory', () =>
   m1.put('a', VALUE)
   cluster.run(STALLED_MS + 1000)
   expect(socket.closed).toBeNull()
-  m1.instance.memory.open(ANONYMOUS_OWNER).tryResize(MEMORY_BUDGET_BYTES)
+  m1.instance.memory.open(ANONYMOUS_ACCOUNT).tryResize(MEMORY_BUDGET_BYTES)
   cluster.run(1000)
   expect(socket.closed).toMatchObject({ code: 1013 })
 })

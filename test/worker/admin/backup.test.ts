@@ -27,7 +27,7 @@ import { etcd } from '../../proto/generated/etcd.js'
 import { testBudget, testRequest } from '../scope.ts'
 
 const { storage } = stored
-const ACCOUNT = { memory: testBudget(), owner: { pool: 'default', principal: '' } }
+const ACCOUNT = { memory: testBudget(), account: { pool: 'default', name: '' } }
 const OPTIONS = callOptions(new Headers())
 
 /** Returns a client for `member` that calls the hook `before` ahead of each call. */
@@ -187,16 +187,16 @@ describe('a snapshot', () => {
   })
 
   test('is charged to the memory budget while it is read', async () => {
-    const account = { ...ACCOUNT, memory: testBudget() }
+    const budget = { ...ACCOUNT, memory: testBudget() }
     const backup = await planBackup(
       await pinSnapshot(memberClient(populatedCluster().m2), OPTIONS),
-      account,
+      budget,
     )
     const chunks = backup.chunks(4096)
     await chunks.next()
-    expect(account.memory.used).toBe(BACKUP_MEMORY_BYTES)
+    expect(budget.memory.used).toBe(BACKUP_MEMORY_BYTES)
     await chunks.return(undefined)
-    expect(account.memory.used).toBe(0)
+    expect(budget.memory.used).toBe(0)
   })
 
   test('prefetches one chunk and retries a failed fetch', { tags: 'slow' }, async () => {

@@ -1,6 +1,6 @@
 /** A request over a binding cannot escape the binding's limits. */
 import { beforeAll, expect, test, vi } from 'vitest'
-import { userOwner } from '../../../src/base/accounts.ts'
+import { userAccount } from '../../../src/base/accounts.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { MAX_JSON_BYTES } from '../../../src/limits.ts'
 import { fetchViaBinding } from '../../../src/worker/binding-http.ts'
@@ -19,7 +19,9 @@ test('a login in a session does not get a second account', async () => {
   const client = vi.spyOn(d.ports, 'client')
   const session = send(d, '/v3/session', { headers: { upgrade: 'websocket' } })
   expect(await inSession(session, RPCS.Range, Uint8Array.of(10, 1, 97), '')).toBe('ok')
-  expect(client.mock.calls.map(([, { owner }]) => owner)).toEqual([userOwner('default', 'app')])
+  expect(client.mock.calls.map(([, { account }]) => account)).toEqual([
+    userAccount('default', 'app'),
+  ])
 })
 
 test('a false Content-Length does not lift the size limit', async () => {

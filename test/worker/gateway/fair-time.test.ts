@@ -78,7 +78,7 @@ test("an account's responses do not wait for those of another account", async ()
   for (const { cancel } of [large, victim]) await cancel()
 })
 
-const OWNER = { pool: 'default', principal: 'user a' }
+const ACCOUNT = { pool: 'default', name: 'user a' }
 
 /** Adds `name` to `log` for each slice that it converts. */
 function* slices(name: string, count: number, log: string[]): Conversion<string> {
@@ -93,10 +93,10 @@ test("a keepalive does not wait for its own account's watches", async () => {
   const log: string[] = []
   const { signal } = new AbortController()
   await Promise.all([
-    convertFairly(slices('watch', 3, log), { ...OWNER, pool: 'keepalives' }, signal),
+    convertFairly(slices('watch', 3, log), { ...ACCOUNT, pool: 'keepalives' }, signal),
     convertFairly(
       slices('keepalive', 1, log),
-      { ...OWNER, pool: 'keepalives', priority: 'keepalive' },
+      { ...ACCOUNT, pool: 'keepalives', priority: 'keepalive' },
       signal,
     ),
   ])
@@ -105,12 +105,12 @@ test("a keepalive does not wait for its own account's watches", async () => {
 
 test('aborted conversions stop, whether they are running or waiting', async () => {
   const log: string[] = []
-  const owner = { ...OWNER, pool: 'aborted' }
+  const account = { ...ACCOUNT, pool: 'aborted' }
   const [gone, live] = [new AbortController(), new AbortController()]
   const results = Promise.allSettled([
-    convertFairly(slices('running', 5, log), owner, gone.signal),
-    convertFairly(slices('waiting', 5, log), owner, gone.signal),
-    convertFairly(slices('live', 2, log), owner, live.signal),
+    convertFairly(slices('running', 5, log), account, gone.signal),
+    convertFairly(slices('waiting', 5, log), account, gone.signal),
+    convertFairly(slices('live', 2, log), account, live.signal),
   ])
   gone.abort('canceled')
   const aborted = { status: 'rejected', reason: 'canceled' }
@@ -120,11 +120,11 @@ test('aborted conversions stop, whether they are running or waiting', async () =
 
 test('a request that the platform has canceled does not block its account', async () => {
   const log: string[] = []
-  const owner = { ...OWNER, pool: 'canceled' }
+  const account = { ...ACCOUNT, pool: 'canceled' }
   const { signal } = new AbortController()
-  void convertFairly(slices('canceled', 5, log), owner, signal)
+  void convertFairly(slices('canceled', 5, log), account, signal)
   // The timers of a canceled request never fire.
   vi.clearAllTimers()
-  await convertFairly(slices('live', 2, log), owner, signal)
+  await convertFairly(slices('live', 2, log), account, signal)
   expect(log).toEqual(['canceled', 'live', 'live'])
 })

@@ -159,7 +159,7 @@ describe('batching', () => {
     // Neither the same caller's keepalives nor another caller's calls are rejected.
     const others = Promise.all([
       clusterClient(target, fake.caller).call(read(Method.LEASE_KEEP_ALIVE)),
-      clusterClient(target, { ...fake.caller, owner: { pool: '', principal: 'other' } }).call(
+      clusterClient(target, { ...fake.caller, account: { pool: '', name: 'other' } }).call(
         read(Method.LEASE_LEASES),
       ),
     ])

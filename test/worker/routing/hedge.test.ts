@@ -206,7 +206,7 @@ describe('the budget', () => {
     script([shed, fresh, fresh])
     await refresh()
     script([silent, fresh, fresh])
-    const other = { ...fake.caller, owner: { pool: 'users', principal: 'other' } }
+    const other = { ...fake.caller, account: { pool: 'users', name: 'other' } }
     expect(await Promise.all([refresh(), refresh({}, {}, other)])).toEqual([
       ['m2', HEDGE_PAUSE_MS],
       ['m2', STEP],

@@ -127,7 +127,7 @@ describe('with scripted members', () => {
   ])('%s, which a refresh may be waiting for, stops after two members', async (_, call) => {
     script(overloaded, MEMBERS, 'default')
     // Hedges are paused by account, so each test needs its own.
-    Object.assign(fake.caller, { owner: { pool: 'users', principal: cluster } })
+    Object.assign(fake.caller, { account: { pool: 'users', name: cluster } })
     expect(await settled<object>(call())).toMatchObject(OVERLOADED)
     expect(fake.sent).toHaveLength(2)
   })

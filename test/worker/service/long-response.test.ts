@@ -41,11 +41,11 @@ function source(pages: number, bytes = MiB): PageSource & { holds: number; fetch
 function openResponse(
   pageSource: PageSource,
   bytes = MiB,
-  principal = 'ann',
+  accountName = 'ann',
 ): ReadableStream<Uint8Array> {
   const stream = longResponse(new Uint8Array(bytes), 0, pageSource, {
     memory,
-    owner: { pool: 'a', principal },
+    account: { pool: 'a', name: accountName },
   })
   if (stream === null) throw new Error('out of memory')
   opened.push(stream)
@@ -170,7 +170,7 @@ test('leaves memory in its account for a member in the same isolate to build the
     const pages = source(1)
     const next = async () => {
       await new Promise((resolve) => setTimeout(resolve, 50))
-      const building = memory.open({ pool: 'a', principal: 'ann' })
+      const building = memory.open({ pool: 'a', name: 'ann' })
       if (!building.tryResize(6 * MiB)) throw new Error('the member has no memory')
       building.release()
       return pages.next()

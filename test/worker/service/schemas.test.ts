@@ -153,12 +153,12 @@ test('a user whose writes are slow to check is limited, and others are not', () 
   m1.put(SHOP, JSON.stringify({ additionalProperties: { items: { type: 'integer' } } }))
   const slow = {
     ...put('shop/a', JSON.stringify(Array(SCHEMA_STEPS_PER_SECOND / 24).fill(0))),
-    accountPrincipal: 'slow',
+    accountName: 'slow',
   }
   const reasons = Array.from({ length: 5 }, () => m1.tryCall(slow)?.reason)
   expect(reasons).toEqual([undefined, undefined, undefined, undefined, 'tooManyRequests'])
-  m1.call({ ...put('shop/a', '[]'), accountPrincipal: 'other' })
-  m1.call({ ...put('elsewhere', '[]'), accountPrincipal: 'slow' })
+  m1.call({ ...put('shop/a', '[]'), accountName: 'other' })
+  m1.call({ ...put('elsewhere', '[]'), accountName: 'slow' })
 })
 
 test('a user who keeps fetching a large schema is limited', { tags: 'slow' }, async () => {

@@ -87,10 +87,10 @@ describe('the subrequest limit', () => {
 describe('the memory budget', () => {
   it("limits one caller's streams, and leaves enough for another caller", () => {
     const memory = testBudget(MiB)
-    const open = (principal: string) => {
+    const open = (accountName: string) => {
       const context = testContext(new Fake(healthy).ports, {
         memory,
-        owner: { pool: 'c', principal },
+        account: { pool: 'c', name: accountName },
       })
       return openStream(RPCS.Watch, streamOfOne(CREATE), context)
     }
@@ -108,7 +108,7 @@ describe('the memory budget', () => {
     await reading.responses.next()
     await vi.advanceTimersByTimeAsync(STALLED_MS)
     await reading.responses.next()
-    expect(memory.open({ pool: 'other', principal: '' }).tryResize(5 * MiB)).toBe(true)
+    expect(memory.open({ pool: 'other', name: '' }).tryResize(5 * MiB)).toBe(true)
     await vi.advanceTimersByTimeAsync(0)
     expect([stalled.socket.closed, reading.socket.closed]).toEqual([true, false])
     await expect(stalled.responses.next()).rejects.toMatchObject({ reason: 'tooManyRequests' })
@@ -118,7 +118,7 @@ describe('the memory budget', () => {
     const memory = testBudget(MiB)
     await openWatch({ memory })
     await vi.advanceTimersByTimeAsync(2 * ABANDONED_MS)
-    expect(memory.open({ pool: 'other', principal: '' }).tryResize(MiB)).toBe(false)
+    expect(memory.open({ pool: 'other', name: '' }).tryResize(MiB)).toBe(false)
     expect(memory.used).toBe(RUNNING_CALL_BYTES)
   })
 

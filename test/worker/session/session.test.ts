@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { quorate } from '../../../packages/grpc/src/generated/session.js'
 import { Assertions } from '../../../packages/grpc/src/upstream/assertions.ts'
-import { ANONYMOUS_OWNER } from '../../../src/base/accounts.ts'
+import { ANONYMOUS_ACCOUNT } from '../../../src/base/accounts.ts'
 import { Code } from '../../../src/errors/index.ts'
 import * as convert from '../../../src/etcd/convert.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
@@ -599,7 +599,7 @@ const watchRequest = (key: string) =>
 describe('the memory budget', () => {
   const MiB = 1 << 20
 
-  it("rejects sessions beyond their owner's share, and frees the memory of closed ones", () => {
+  it("rejects sessions beyond their account's share, and frees the memory of closed ones", () => {
     const memory = testBudget(10 * SESSION_BYTES)
     const sessions: Client[] = []
     expect(() => {
@@ -612,7 +612,7 @@ describe('the memory budget', () => {
   it('renews the leases of a client whose other calls have used up its share', async () => {
     const memory = testBudget(MiB)
     const session = new Client(healthy, { memory })
-    while (memory.open(ANONYMOUS_OWNER).tryResize(1024));
+    while (memory.open(ANONYMOUS_ACCOUNT).tryResize(1024));
     const request = requestFromJSON('LeaseKeepAliveRequest', json({ ID: 7 }))
     session.sendMessage({
       calls: [

@@ -16,7 +16,7 @@ import { fetchDeferred } from '../../../src/worker/transport/continuation.ts'
 
 const { Method } = quorate.member
 const MiB = 1024 * 1024
-const OWNER = { pool: 'a', principal: 'ann' }
+const ACCOUNT = { pool: 'a', name: 'ann' }
 
 let budget: MemoryBudget
 let responseBytes: number
@@ -35,7 +35,7 @@ beforeEach(() => {
   arrivals = []
   const calls: Member['calls'] = (list, reply) => {
     executed += list.length
-    for (const i of list.keys()) reply(i, { body: new Uint8Array(responseBytes) }, OWNER)
+    for (const i of list.keys()) reply(i, { body: new Uint8Array(responseBytes) }, ACCOUNT)
   }
   const server = new CallServer({ boot: 1n, memory: budget.forMember('a/m1'), calls } as never)
   const post = async (body: Uint8Array): Promise<Uint8Array> => {
@@ -43,7 +43,7 @@ beforeEach(() => {
     arrivals.push({ bytes: bytes.length, reserved: budget.used })
     return bytes
   }
-  sender = { memory: budget, owner: OWNER, clockOffset: 0, waitUntil: () => {}, post }
+  sender = { memory: budget, account: ACCOUNT, clockOffset: 0, waitUntil: () => {}, post }
 })
 afterEach(() => void vi.useRealTimers())
 
@@ -58,7 +58,7 @@ async function send(call: Call = { method: Method.RANGE }): Promise<CallResponse
 
 /** Uses up the caller's share for large reservations. Returns a function that frees it. */
 function useUpShare(): () => void {
-  const reservation = budget.open(OWNER)
+  const reservation = budget.open(ACCOUNT)
   reservation.resize(56 * MiB)
   return () => reservation.release()
 }

@@ -4,10 +4,10 @@
  * cluster has accepted it, because a caller can invent tokens and cluster names. Until then, its
  * network is charged.
  */
-import { ANONYMOUS_POOL, UNVERIFIED_POOL, userOwner } from '../../base/accounts.ts'
+import { ANONYMOUS_POOL, UNVERIFIED_POOL, userAccount } from '../../base/accounts.ts'
 import { clusterOfPrefix } from '../../cluster/names.ts'
 import { MAX_SEEN_TOKENS, TOKEN_TTL_MS } from '../../limits.ts'
-import type { Owner } from '../../ports.ts'
+import type { Account } from '../../ports.ts'
 import type { RequestScope } from './context.ts'
 import type { VerifiedUser } from './contract.ts'
 
@@ -23,22 +23,22 @@ interface Credentials {
  * The user of each credential, and when a member confirmed it. Entries expire, so that a revoked
  * token cannot keep using its user's account. They are not used for authorization.
  */
-const users = new Map<string, { readonly owner: Owner; readonly confirmedAt: number }>()
+const users = new Map<string, { readonly account: Account; readonly confirmedAt: number }>()
 
 /** Returns the account that is charged for a caller's calls. */
-export function memoryOwner(
-  scope: Pick<RequestScope, 'target' | 'network' | 'authRequired' | 'bindingOwner'>,
+export function callerAccount(
+  scope: Pick<RequestScope, 'target' | 'network' | 'authRequired' | 'bindingAccount'>,
   credentials: Credentials,
-): Owner {
-  const { target, network, authRequired, bindingOwner } = scope
-  if (bindingOwner !== undefined) return bindingOwner
+): Account {
+  const { target, network, authRequired, bindingAccount } = scope
+  if (bindingAccount !== undefined) return bindingAccount
   const { verified } = credentials
   if (verified && !needsAdmission(verified))
-    return userOwner(clusterOfPrefix(verified.cluster ?? target.cluster), verified.user)
+    return userAccount(clusterOfPrefix(verified.cluster ?? target.cluster), verified.user)
   const key = credentialKey(target.cluster, credentials)
   const known = key === null ? undefined : users.get(key)
-  if (known !== undefined && Date.now() - known.confirmedAt < TOKEN_TTL_MS) return known.owner
-  return { pool: authRequired ? UNVERIFIED_POOL : ANONYMOUS_POOL, principal: network ?? '' }
+  if (known !== undefined && Date.now() - known.confirmedAt < TOKEN_TTL_MS) return known.account
+  return { pool: authRequired ? UNVERIFIED_POOL : ANONYMOUS_POOL, name: network ?? '' }
 }
 
 /** Reports whether a member should be asked for the user of these credentials. */
@@ -52,7 +52,7 @@ export function rememberUser(cluster: string, credentials: Credentials, user: st
   const key = credentialKey(cluster, credentials)
   if (key === null) return
   if (users.size >= MAX_SEEN_TOKENS) users.clear()
-  users.set(key, { owner: userOwner(cluster, user), confirmedAt: Date.now() })
+  users.set(key, { account: userAccount(cluster, user), confirmedAt: Date.now() })
 }
 
 function credentialKey(cluster: string, { token, verified }: Credentials): string | null {

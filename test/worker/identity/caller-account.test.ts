@@ -1,14 +1,14 @@
 /** Which account a caller gets. test/integration/workerd/lockout.test.ts attacks the accounts. */
 import { expect, test, vi } from 'vitest'
 import { quorate } from '../../../packages/grpc/src/generated/session.js'
-import { UNVERIFIED_POOL, userOwner } from '../../../src/base/accounts.ts'
+import { UNVERIFIED_POOL, userAccount } from '../../../src/base/accounts.ts'
 import { Errors } from '../../../src/errors/index.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { RESERVATION_TOUCH_MS, TOKEN_TTL_MS } from '../../../src/limits.ts'
 import { authRevision } from '../../../src/types.ts'
+import { callerAccount } from '../../../src/worker/context/caller-account.ts'
 import { DEFAULT_OPTIONS } from '../../../src/worker/context/context.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
-import { memoryOwner } from '../../../src/worker/context/memory-owner.ts'
 import { certificateIdentity } from '../../../src/worker/identity/identity.ts'
 import { admitCaller } from '../../../src/worker/service/accounts.ts'
 import { RunningCall } from '../../../src/worker/service/running-call.ts'
@@ -22,10 +22,10 @@ import { testContext } from '../scope.ts'
 useJumpingClock()
 
 const NETWORK = '192.0.2.1'
-const UNVERIFIED = { pool: UNVERIFIED_POOL, principal: NETWORK }
-const ROOT = userOwner('default', 'root')
-const ownerOf = (credentials: Parameters<typeof memoryOwner>[1], cluster = 'default') =>
-  memoryOwner(
+const UNVERIFIED = { pool: UNVERIFIED_POOL, name: NETWORK }
+const ROOT = userAccount('default', 'root')
+const accountOf = (credentials: Parameters<typeof callerAccount>[1], cluster = 'default') =>
+  callerAccount(
     { target: { cluster, member: null }, network: NETWORK, authRequired: true },
     credentials,
   )
@@ -33,14 +33,14 @@ const ownerOf = (credentials: Parameters<typeof memoryOwner>[1], cluster = 'defa
 test("all of a user's tokens have one account, and only in their own cluster", async () => {
   const { d, root } = await authDeployment()
   const tokens = [root, await d.login('root', 'rootpw')]
-  expect(tokens.map((token) => ownerOf({ token }))).toEqual([ROOT, ROOT])
-  expect(ownerOf({ token: root }, 'other')).toEqual(UNVERIFIED)
+  expect(tokens.map((token) => accountOf({ token }))).toEqual([ROOT, ROOT])
+  expect(accountOf({ token: root }, 'other')).toEqual(UNVERIFIED)
 })
 
 test('a forged token is charged to its network', async () => {
   const { d } = await authDeployment()
   await d.errorMessage('/v3/kv/range', { key: b64('k') }, withToken('invented.1'))
-  expect(ownerOf({ token: 'invented.1' })).toEqual(UNVERIFIED)
+  expect(accountOf({ token: 'invented.1' })).toEqual(UNVERIFIED)
 })
 
 test("a token leaves its user's account unless a member keeps confirming it", async () => {
@@ -49,13 +49,13 @@ test("a token leaves its user's account unless a member keeps confirming it", as
   vi.setSystemTime(Date.now() + TOKEN_TTL_MS / 2)
   await d.ok('/v3/kv/range', { key: b64('k') }, withToken(root))
   vi.setSystemTime(Date.now() + TOKEN_TTL_MS / 2)
-  expect([root, unused].map((token) => ownerOf({ token }))).toEqual([ROOT, UNVERIFIED])
+  expect([root, unused].map((token) => accountOf({ token }))).toEqual([ROOT, UNVERIFIED])
 })
 
 test('a JWT is charged to the cluster in its claims, whatever the URL says', () => {
   const verified = { user: 'a', revision: authRevision(1), cluster: 'b.7', by: 'jwt' as const }
   for (const cluster of ['b', 'default', 'invented'])
-    expect(ownerOf({ verified }, cluster)).toEqual(userOwner('b', 'a'))
+    expect(accountOf({ verified }, cluster)).toEqual(userAccount('b', 'a'))
 })
 
 test('a certificate has an account only in a cluster that has its user', async () => {
@@ -69,9 +69,9 @@ test('a certificate has an account only in a cluster that has its user', async (
   expect(await admitCaller(scope, optionsOf('root'))).toEqual(ROOT)
   await expect(admitCaller(scope, optionsOf('nobody'))).rejects.toThrow('permission denied')
   expect([
-    ownerOf(optionsOf('root')),
-    ownerOf(optionsOf('root'), 'invented'),
-    ownerOf(optionsOf('nobody')),
+    accountOf(optionsOf('root')),
+    accountOf(optionsOf('root'), 'invented'),
+    accountOf(optionsOf('nobody')),
   ]).toEqual([ROOT, UNVERIFIED, UNVERIFIED])
 })
 
@@ -105,7 +105,7 @@ async function sessionElsewhere() {
   const { d, root } = await authDeployment()
   const name = uniqueName()
   await d.ok('/v3/auth/user/add', { name, password: 'x' }, withToken(root))
-  const context = testContext(d.ports, { env: d.env, owner: userOwner('default', name) })
+  const context = testContext(d.ports, { env: d.env, account: userAccount('default', name) })
   const socket = new FakeSocket()
   const session = new Session(socket, context, DEFAULT_OPTIONS)
   session.start()
@@ -131,7 +131,7 @@ test('connections end if another isolate deletes their user, and not before', as
 test('a deleted user cannot keep its session by filling its account', async () => {
   const { context, socket, deleteUser } = await sessionElsewhere()
   await deleteUser()
-  while (context.memory.open(context.owner).tryResize(1024));
+  while (context.memory.open(context.account).tryResize(1024));
   await nextCheck()
   expect(socket.closed).toBe(true)
 })
@@ -166,17 +166,16 @@ test('a session stays open if only a lagging member lacks its user', async () =>
 
 test("a login in another user's session is charged to its own account", async () => {
   const { d, root, send } = await sessionElsewhere()
-  const principals: unknown[] = []
+  const names: unknown[] = []
   d.deliver = async (member, calls) => {
-    for (const call of calls)
-      if (call.method === Method.RANGE) principals.push(call.accountPrincipal)
+    for (const call of calls) if (call.method === Method.RANGE) names.push(call.accountName)
     return calls.map((call) => member.relay(call))
   }
   send({
     logins: [{ login: 1, token: root }],
     calls: [{ id: 1, login: 1, method: RPCS.Range.id, request: Uint8Array.of(10, 1, 107) }],
   })
-  await expect.poll(() => principals).toEqual([ROOT.principal])
+  await expect.poll(() => names).toEqual([ROOT.name])
 })
 
 test('a watch needs no such checks, because its member ends it', async () => {
