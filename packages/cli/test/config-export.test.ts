@@ -69,7 +69,7 @@ test.each<[string, ConfigField, unknown, unknown]>([
   ['a scope', scope({ a: { 'next?': 'a[]' } }).export().a, { next: [{}] }, { next: 1 }],
 ])('the export of %s accepts what the app accepts', async (_, field, valid, invalid) => {
   const { definition, accepts } = await exported(field)
-  expect((await validateField(definition, NAME, JSON.stringify(valid))).issues).toBeUndefined()
+  expect(validateField(definition, NAME, JSON.stringify(valid)).issues).toBeUndefined()
   expect([accepts(valid), accepts(invalid)]).toEqual([true, false])
 })
 
@@ -106,6 +106,14 @@ test.each<[string, ConfigField]>([
   const { warnings, schema } = await exported(field, '/quorate.config.ts')
   expect(warnings).toEqual([expect.stringContaining(reason)])
   expect([schema.fields.get(NAME), schema.required]).toEqual([{}, [NAME]])
+})
+
+test.each<[ConfigField]>([
+  [z.array(z.object({ n: z.int().refine(async () => true) })).default([])],
+  [z.string().transform(async (text) => text)],
+  [v.optionalAsync(v.string())],
+])('an asynchronous validator is rejected before it has seen a value (%#)', async (field) => {
+  await expect(exported(field)).rejects.toThrow(`shop/${NAME} has an asynchronous validator`)
 })
 
 const fromText = z.preprocess((text) => text !== 'false', z.boolean())

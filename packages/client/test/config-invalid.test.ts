@@ -5,7 +5,7 @@ import * as z from 'zod'
 import { useJumpingClock } from '../../../test/harness/timers.ts'
 import { Deployment } from '../../../test/worker/deployment.ts'
 import { sleep } from '../src/base/time.ts'
-import { defineConfig } from '../src/index.ts'
+import { type ConfigSchema, defineConfig } from '../src/index.ts'
 import { rejectedPaths, setUp } from './config-fixture.ts'
 
 useJumpingClock()
@@ -192,8 +192,6 @@ describe('lookups', () => {
     expect(network.lookups).toBe(6 * callsPerAttempt)
     network.beforeLookup = () => {}
     await sleep(90_000)
-    await config.get()
-    await sleep(100)
     expect(await timed(config)).toBe('1 after 0 ms')
   })
 
@@ -216,110 +214,32 @@ describe('lookups', () => {
   })
 })
 
-describe('an asynchronous validator', () => {
-  function withValidator(accepts: (n: number) => Promise<boolean>) {
-    const n = v.pipeAsync(v.number(), v.checkAsync(accepts))
-    return setUp(defineConfig('app/', { fields: { ...fields, n }, fallback: { on: false, n: 99 } }))
-  }
+describe('a validator that returns a promise', () => {
+  const message = 'n: the validator is asynchronous or has thrown'
 
   test.each([
-    ['throws', () => Promise.reject(new Error('down')), 0],
-    ['returns false', async () => false, 0],
-    ['hangs', hang, 2000],
-  ])('that %s affects only its field, until a retry succeeds', async (_, fault, ms) => {
-    let isDown = true
-    const { config, write, reported } = withValidator(async (n) => !isDown || n !== 2 || fault())
-    await write({ n: '1' })
-    await write({ n: '2', on: 'true' })
-    expect([await timed(config), await timed(config)]).toEqual([`1 after ${ms} ms`, '1 after 0 ms'])
-    expect(await config.snapshot()).toMatchObject({
-      value: { on: true },
-      invalid: [{ field: 'n' }],
-    })
-    isDown = false
-    await sleep(6000)
-    await config.get()
-    await sleep(100)
-    expect(await config.snapshot()).toMatchObject({ value: { n: 2 }, invalid: [] })
-    expect(reported).toHaveLength(1)
+    ['Zod', z.int().refine(async () => true)],
+    ['Valibot', v.pipeAsync(v.number())],
+  ])('for the fallback makes defineConfig throw, with %s', (_, n) => {
+    expect(() => defineConfig('', { fields: { n }, fallback: { n: 1 } })).toThrow(message)
   })
 
-  test('that hung long ago delays a quiet reader again, instead of hiding the write', async () => {
-    let isDown = true
-    const { config, write } = withValidator((n) =>
-      isDown && n === 2 ? hang() : sleep(100).then(() => true),
+  test.each([
+    ['resolves', async () => ({ value: 2 })],
+    ['rejects', () => Promise.reject(new Error('down'))],
+    ['hangs', hang],
+  ])('that %s makes only that value invalid, at once', async (_, promise) => {
+    const validate = (value: unknown) => (value === 2 ? promise() : { value: Number(value) })
+    const n: ConfigSchema<number> = { '~standard': { validate } }
+    const { config, write, reported } = setUp(
+      defineConfig('app/', { fields: { ...fields, n }, fallback: { on: false, n: 99 } }),
     )
     await write({ n: '1' })
-    await write({ n: '2' })
-    expect(await timed(config)).toBe('1 after 2100 ms')
-    isDown = false
-    await sleep(10_000)
-    expect(await timed(config)).toBe('2 after 100 ms')
-  })
-
-  test('that failed long ago delays a quiet reader again, whatever its backoff', async () => {
-    let isDown = true
-    const { config, write } = withValidator(async (n) => {
-      if (isDown && n === 2) throw new Error('the service is down')
-      return sleep(100).then(() => true)
-    })
-    await write({ n: '1' })
-    await write({ n: '2' })
-    await config.get()
-    for (let i = 0; i < 40; i++) {
-      await sleep(1000)
-      expect(await timed(config)).toBe('1 after 0 ms')
-    }
-    isDown = false
-    await sleep(10_000)
-    expect(await timed(config)).toBe('2 after 100 ms')
-  })
-
-  test('that keeps hanging delays a busy reader once, and is retried promptly', async () => {
-    let isDown = true
-    const { config, write } = withValidator(async (n) => !isDown || n !== 2 || hang())
-    await write({ n: '1' })
-    await write({ n: '2' })
-    await config.get()
-    for (let i = 0; i < 200; i++) {
-      await sleep(1000)
-      expect(await timed(config)).toBe('1 after 0 ms')
-    }
-    isDown = false
-    await sleep(3000)
-    await config.get()
-    await sleep(1)
-    expect(await timed(config)).toBe('2 after 0 ms')
-  })
-
-  test('that is slow holds back the other fields of its write', async () => {
-    const { config, write } = withValidator(() => sleep(1000).then(() => true))
-    await write({ n: '1', on: 'true' })
-    const values = await Promise.all([config.get(), sleep(100).then(() => config.get())])
-    expect(values).toEqual(Array(2).fill({ n: 1, on: true }))
-  })
-
-  test('that is slow has time to accept the fallback', async () => {
-    const { config, write } = withValidator(() => sleep(1000).then(() => true))
-    await write({ n: 'x' })
-    expect(await timed(config)).toBe('99 after 1000 ms')
-  })
-
-  test('that rejects the fallback is reported before an outage', async () => {
-    const { config, write, reported } = withValidator(async (n) => n !== 99)
-    await write({ n: '1' })
-    expect((await config.get()).n).toBe(1)
-    expect(reported).toMatchObject([{ code: 'INVALID_ARGUMENT', issues: [{ path: ['n'] }] }])
-  })
-
-  test('that hangs makes a write of its own field time out, and no other', async () => {
-    const { config, write, stored } = withValidator(hang)
-    await write({ n: '1', on: 'true' })
-    const outcomes = [config.set({ n: 2 }), config.set(({ on }) => ({ on: !on }))]
-    expect(await Promise.race([Promise.allSettled(outcomes), sleep(60_000)])).toMatchObject([
-      { reason: { code: 'DEADLINE_EXCEEDED' } },
-      { status: 'fulfilled' },
-    ])
-    expect(await stored()).toEqual({ 'app/n': '1', 'app/on': 'false' })
+    await write({ n: '2', on: 'true' })
+    expect(await timed(config)).toBe('1 after 0 ms')
+    await sleep(60_000)
+    expect(await config.get()).toEqual({ n: 1, on: true })
+    expect(reported).toMatchObject([{ message: expect.stringContaining(message) }])
+    await expect(config.set({ n: 2 })).rejects.toThrow(message)
   })
 })

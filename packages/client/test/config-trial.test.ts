@@ -343,21 +343,6 @@ describe('rejections', () => {
     ])
   })
 
-  test('a validator that hangs delays one request, and runs again in the background', async () => {
-    const { q, publish, ends } = await setUp()
-    publish()
-    let isUp = false
-    const hanging = z.int().refine(async (n) => n !== 30 || isUp || new Promise(() => {}))
-    const config = q.config(withDiscount(hanging))
-    const within = (ms: number) => Promise.race([config.run(CY, (v) => v.discount), sleep(ms)])
-    expect([await within(2100), await within(50)]).toEqual([10, 10])
-    const end = { rejections: [{ reason: 'the validator has not finished' }] }
-    expect(await ends()).toMatchObject([end, end])
-    isUp = true
-    await sleep(1000)
-    expect([await within(50), await within(50)]).toEqual([10, 30])
-  })
-
   test('an isolate reports each invalid stored value once, and ignores a denial', async () => {
     const { q, client, config, network, reports } = await setUp()
     network.onReport = async () => Response.json({ code: 7, message: 'denied' }, { status: 403 })

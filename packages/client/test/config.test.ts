@@ -4,7 +4,7 @@ import * as v from 'valibot'
 import { afterEach, describe, expect, expectTypeOf, test, vi } from 'vitest'
 import * as z from 'zod'
 import { useJumpingClock } from '../../../test/harness/timers.ts'
-import { discardCopies } from '../src/cache/cached.ts'
+import { discardCopies } from '../src/cache/reset.ts'
 import {
   type Client,
   type ConfigField,
@@ -37,9 +37,7 @@ const ARKTYPE = {
 
 describe.each<[string, Record<string, ConfigField>]>([
   ['zod', FIELDS],
-  ['zod, asynchronous', { ...FIELDS, hosts: FIELDS.hosts.refine(async () => true) }],
   ['valibot', VALIBOT],
-  ['valibot, asynchronous', { ...VALIBOT, hosts: v.optionalAsync(v.arrayAsync(v.string()), []) }],
   ['arktype', ARKTYPE],
 ])('%s', (_, fields) => {
   const definition = defineConfig('app/', { fields, fallback: {} })
@@ -237,7 +235,7 @@ describe('reads', () => {
     await other.put('app/origin', '"not a URL"')
     expect(await config.snapshot()).toMatchObject({
       value: { origin: 'https://a.test' },
-      invalid: [{ issues: [{ message: expect.stringContaining('the validator threw') }] }],
+      invalid: [{ issues: [{ message: expect.stringContaining('or has thrown') }] }],
     })
     await expect.poll(() => logged.mock.calls).toEqual([[new Error('cannot report')]])
   })

@@ -85,23 +85,8 @@ export async function checkStoredFields(config: Rules & StoredConfig, names = na
   return (await Promise.all(checks)).flat()
 }
 
-/** Returns what `defineConfig` cannot wait for: a validator that is asynchronous or throws. */
-export async function checkFallback({ definition }: ProjectConfig): Promise<string[]> {
-  const { fields, fallback } = definition
-  if (fallback === undefined) return []
-  const names = new Set([...Object.keys(fields), ...fallback.keys()])
-  const checks = Array.from(names, (name) =>
-    validatorProblems(definition, name, fallback.get(name)),
-  )
-  return (await Promise.all(checks)).flat()
-}
-
-async function validatorProblems(
-  definition: ConfigDefinition,
-  name: string,
-  json: string | Uint8Array | undefined,
-): Promise<string[]> {
-  const { issues = [] } = await validateField(definition, name, json)
+function validatorProblems(definition: ConfigDefinition, name: string, json?: Uint8Array) {
+  const { issues = [] } = validateField(definition, name, json)
   return issues.map(({ path, message }) => `${definition.prefix}${path.join('.')}: ${message}`)
 }
 
@@ -119,21 +104,14 @@ function withTimeLimits(definition: ConfigDefinition): ConfigDefinition {
 function withTimeLimit({ '~standard': standard }: ConfigSchema): ConfigSchema {
   const late = { issues: [{ message: 'the validator did not finish in time' }] }
   let timeout = VALIDATOR_MS
-  const validate = async (value: unknown) => {
-    let timer: NodeJS.Timeout | undefined
+  const validate = (value: unknown) => {
     try {
       context.call = () => standard.validate(value)
-      const result = CALL.runInContext(context, { timeout })
-      const expiry = new Promise((resolve) => {
-        timer = setTimeout(resolve, VALIDATOR_MS, late)
-      })
-      return await Promise.race([result, expiry])
+      return CALL.runInContext(context, { timeout })
     } catch (error) {
       if (Object(error).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
       timeout = REPEATED_MS
       return late
-    } finally {
-      clearTimeout(timer)
     }
   }
   return { '~standard': { validate } }

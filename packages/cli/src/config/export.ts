@@ -4,7 +4,14 @@ import type { ConfigField } from '@quorate/client'
 import { validateField } from '@quorate/client/internal'
 import { isUsablePattern, PrefixSchema } from '../../../../src/schema/index.ts'
 import { CommandError, EXIT } from '../errors.ts'
-import { choicesOf, converterOf, type Findings, type JsonNode, probe } from './libraries.ts'
+import {
+  choicesOf,
+  converterOf,
+  type Findings,
+  isAsynchronous,
+  type JsonNode,
+  probe,
+} from './libraries.ts'
 import type { ProjectConfig } from './project.ts'
 
 export interface ExportedSchema {
@@ -30,7 +37,7 @@ export async function exportSchema(source: Source): Promise<ExportedSchema> {
     if (warning) warnings.push(`${definition.prefix}${name}: ${warning}`)
     const segment = encodeURIComponent(name.replaceAll('~', '~0'))
     properties[name] = embed(node, entries ? '#/additionalProperties' : `#/properties/${segment}`)
-    if ((await validateField(definition, name, undefined)).issues) {
+    if (validateField(definition, name, undefined).issues) {
       required.push(name)
       delete properties[name].default
     }
@@ -41,6 +48,12 @@ export async function exportSchema(source: Source): Promise<ExportedSchema> {
 
 async function exportField({ definition, file }: Source, name: string, field: ConfigField) {
   const [schema, , preset] = '~standard' in field ? [field] : field
+  if (isAsynchronous(schema))
+    throw new CommandError(
+      `${definition.prefix}${name} has an asynchronous validator, so readers would reject its values`,
+      EXIT.error,
+      'Make the validator synchronous. Run checks that need I/O before you write the value.',
+    )
   const findings: Findings = { omitted: new Set(), switches: [] }
   let node: JsonNode
   try {
@@ -62,14 +75,14 @@ async function exportField({ definition, file }: Source, name: string, field: Co
     if (patternProperties) findings.omitted.add('properties that a pattern selects')
     if (!isUsablePattern(pattern)) findings.omitted.add('a pattern that is invalid with the u flag')
   }
-  await rejectStuckSwitches(definition.prefix + name, findings)
+  rejectStuckSwitches(definition.prefix + name, findings)
   const omitted = [...findings.omitted].join(' or ')
   return { node, warning: omitted && `the cluster and the dashboard cannot check ${omitted}.` }
 }
 
-async function rejectStuckSwitches(key: string, { switches }: Findings): Promise<void> {
+function rejectStuckSwitches(key: string, { switches }: Findings): void {
   for (const { schema, choices } of switches) {
-    const results = await Promise.all(choices.map((choice) => probe(schema, choice)))
+    const results = choices.map((choice) => probe(schema, choice))
     const values = results.flatMap(({ issues, value }) => (issues ? [] : [value]))
     if (values.length > 1 && values.every((value) => isSame(value, values[0])))
       throw new CommandError(

@@ -107,19 +107,17 @@ async function servedJson(
   name: string,
   entry: Entry | undefined,
 ) {
-  let failure: unknown
   const keys = client.namespace(definition.prefix)
   const lookUp = async ({ revision }: Entry) => {
     const earlier = await keys.get(name, { revision: revision - 1n }).catch((error) => {
-      if (!hasReason(error, 'compacted')) failure = error
+      if (!hasReason(error, 'compacted')) throw error
     })
     return earlier ?? undefined
   }
   const fallback = fallbacksOf(definition).get(name)
   const field = new Field(definition, choiceOf(definition, name, entry), fallback)
   await field.resolve(lookUp)
-  if (failure) throw failure
-  return toJson(field.served?.result.value)
+  return toJson(field.served?.value)
 }
 
 /** A transform can return what JSON cannot represent. */

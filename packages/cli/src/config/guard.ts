@@ -28,7 +28,7 @@ export async function loadGuarded<T>(load: () => Promise<T>): Promise<T> {
   }
 }
 
-/** Zod starts an asynchronous refinement twice, and does not handle the first one's rejection. */
+/** Only warns if the project's code may have caused the rejection. */
 export function onUnhandledRejection(error: unknown): void {
   if (!hasLoadedProject) throw error
   const reason = String(Object(error).message ?? error)

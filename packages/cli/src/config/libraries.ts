@@ -3,6 +3,7 @@
  * others that apply only after the value has been changed. The hooks here report the first kind,
  * and remove the second, which would reject valid values.
  */
+import { isAsyncFunction } from 'node:util/types'
 import type { ConfigSchema } from '@quorate/client'
 import { validateField } from '@quorate/client/internal'
 import { FORMATS, type SchemaObject } from '../../../../src/schema/index.ts'
@@ -12,6 +13,9 @@ export type JsonNode = { -readonly [Key in keyof SchemaObject]: SchemaObject[Key
   string,
   unknown
 >
+
+/** Ends the traversal of a recursive schema that creates its parts on demand. */
+const MAX_PARTS = 10_000
 
 /** What a conversion has found out about a field. */
 export interface Findings {
@@ -75,6 +79,18 @@ export function choicesOf(node: SchemaObject): readonly unknown[] {
 export function probe(entries: ConfigSchema, value: unknown) {
   const definition = { prefix: '', fields: {}, entries, fallback: undefined }
   return validateField(definition, 'value', JSON.stringify(value))
+}
+
+/**
+ * Reports whether a schema is declared as asynchronous: Valibot marks it, and Zod's definition has
+ * an `async` function. Any other is noticed when it first returns a promise for a value.
+ */
+export function isAsynchronous(schema: ConfigSchema): boolean {
+  const parts = new Set<unknown>('_zod' in schema ? [schema] : [])
+  for (const part of parts)
+    if (typeof part === 'object' && parts.size < MAX_PARTS)
+      for (const child of Object.values(Object(part)._zod?.def ?? part ?? {})) parts.add(child)
+  return Object(schema).async === true || [...parts].some(isAsyncFunction)
 }
 
 function keepOnly(node: JsonNode, keywords: readonly string[]): void {

@@ -20,7 +20,7 @@ import { show } from '../output/show.ts'
 import { printable, warn } from '../output/terminal.ts'
 import { parseKeyRange, usageError } from '../ranges.ts'
 import { useTarget } from '../target.ts'
-import { checkFallback, checkStoredFields, configFor, type Rules } from './checks.ts'
+import { checkStoredFields, configFor, type Rules } from './checks.ts'
 import { type ExportedSchema, exportSchema } from './export.ts'
 import { loadProject } from './project.ts'
 import { commandAfterDashes, planRelease } from './release.ts'
@@ -124,11 +124,6 @@ async function fromProject(only: string | undefined): Promise<Source[]> {
     const { prefix } = config.definition
     const local = configFor(project, prefix)
     if (!local || (only ?? prefix) !== prefix) continue
-    const problems = await checkFallback(local)
-    if (problems.length > 0)
-      throw new CommandError(
-        formatProblems('Nothing was published, because the fallback is invalid', problems),
-      )
     sources.push({ ...(await exportSchema(config)), prefix, local })
   }
   if (sources.length > 0) return sources

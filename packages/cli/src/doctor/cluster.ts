@@ -7,7 +7,7 @@ import { replicaName, replicaRegion } from '../../../../src/cluster/replicas.ts'
 import { SAFE_MODE } from '../../../../src/errors/index.ts'
 import { isLoopback } from '../../../../src/worker/http/loopback.ts'
 import { clusterPath } from '../admin-api.ts'
-import { checkFallback, checkStoredFields, configFor } from '../config/checks.ts'
+import { checkStoredFields, configFor } from '../config/checks.ts'
 import { loadProject } from '../config/project.ts'
 import { readSchema } from '../config/schemas.ts'
 import { readConfig } from '../config/stored.ts'
@@ -181,8 +181,6 @@ async function schemaFindings(client: Client): Promise<Finding[]> {
     if (config === undefined) continue
     if (!config.isPublished) findings.push(warning(`${prefix} has no published schema`, publish))
     const local = configFor(project, prefix)
-    for (const problem of local ? await checkFallback(local) : [])
-      findings.push(failure(`Invalid fallback for ${problem}`, 'Reads would throw in an outage.'))
     const report = local && !local.definition.fallback ? failure : warning
     for (const problem of await checkStoredFields({ ...config, local }))
       findings.push(report(`Invalid value in ${problem}`, fix))

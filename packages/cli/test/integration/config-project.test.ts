@@ -333,17 +333,18 @@ describe('pull', () => {
 })
 
 test.each([
-  ['throws', 'transform((text) => new URL(text))', 'the validator threw: Invalid URL'],
-  ['is asynchronous', "refine(async () => false, 'unknown')", 'unknown'],
-])('publish and doctor reject a fallback whose validator %s', async (_, rule, message) => {
+  ['throws', 'transform((text) => new URL(text))'],
+  ['is asynchronous', 'refine(async () => true)'],
+])('publish and doctor reject a fallback whose validator %s', async (_, rule) => {
+  const message = 'is invalid: slug: the validator is asynchronous or has thrown'
   const definition = DEFINITION.replace(/slug:.*/, `slug: z.string().${rule}.optional(),`)
   const { dir } = await setUp({}, definition.replace('checkout: false', "$&, slug: 'a'"))
   await expect(runProcess(dir, 'config publish')).rejects.toMatchObject({
     code: 1,
-    stderr: expect.stringContaining(`the fallback is invalid:\n  shop/slug: ${message}`),
+    stderr: expect.stringContaining(message),
   })
   await expect(runProcess(dir, 'doctor')).rejects.toMatchObject({
-    stdout: expect.stringContaining(`Invalid fallback for shop/slug: ${message}`),
+    stdout: expect.stringContaining(message),
   })
 })
 

@@ -14,6 +14,7 @@ import type { Bytes, KeySpace } from '../base/keys.ts'
 import { type Entry, GetQuery } from '../kv/entry.ts'
 import type { Caller, CallOptions } from '../transport/caller.ts'
 import { Refresher } from './refresher.ts'
+import { resettable } from './reset.ts'
 import type { CachedOptions, CacheSnapshot } from './snapshot.ts'
 
 export const CACHED_OPTIONS: Rule = (value, path) => {
@@ -28,14 +29,6 @@ export const CACHED_OPTIONS: Rule = (value, path) => {
     invalid(`${path}.maxStale cannot be combined with fallback, because it makes reads fail closed`)
 }
 
-/** The number of calls to `discardCopies`. */
-export let resets = 0
-
-/** Makes every cache discard its copy at its next read. For `@quorate/client/testing`. */
-export function discardCopies(): void {
-  resets++
-}
-
 /**
  * An in-memory cache of the keys under a prefix, returned by `q.cached`. While its copy is valid,
  * reads never wait for the network. Once the copy has expired, or this client has written to the
@@ -44,17 +37,11 @@ export function discardCopies(): void {
  * if there is neither, or if the cluster denies access.
  */
 export class PrefixCache {
-  readonly #caller: Caller
-  readonly #space: KeySpace
-  readonly #prefix: Bytes
-  readonly #options: CachedOptions
-  #refresher: Refresher | undefined
+  readonly #refresher: () => Refresher
 
   constructor(caller: Caller, space: KeySpace, prefix: Bytes, options: CachedOptions) {
-    this.#caller = caller
-    this.#space = space
-    this.#prefix = prefix
-    this.#options = { ...options }
+    const copied = { ...options }
+    this.#refresher = resettable(() => new Refresher({ caller, space, prefix }, copied))
   }
 
   /**
@@ -101,11 +88,6 @@ export class PrefixCache {
   }
 
   #read(options: CallOptions = {}): Promise<CacheSnapshot> {
-    if (this.#refresher?.resets !== resets)
-      this.#refresher = new Refresher(
-        { caller: this.#caller, space: this.#space, prefix: this.#prefix, resets },
-        this.#options,
-      )
-    return this.#refresher.read(options)
+    return this.#refresher().read(options)
   }
 }

@@ -65,7 +65,6 @@ interface Failure {
 
 /** Serves the reads of one cache. It has no timer of its own: only reads start refreshes. */
 export class Refresher {
-  readonly resets: number
   readonly #target: CacheTarget
   readonly #options: CachedOptions
   readonly #lastWrite: () => LastWrite
@@ -80,8 +79,7 @@ export class Refresher {
   #isReported = false
 
   constructor(target: CacheTarget, options: CachedOptions) {
-    const { caller, space, prefix, resets } = target
-    this.resets = resets
+    const { caller, space, prefix } = target
     this.#target = target
     this.#options = options
     this.#lastWrite = trackWrites(caller, space.range({ prefix }))

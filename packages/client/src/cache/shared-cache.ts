@@ -7,6 +7,7 @@ import { QuorateError } from '../base/errors.ts'
 import { abortable, createDeadline, stopwatch, wallClock } from '../base/time.ts'
 import { RangeResponse } from '../generated/messages.ts'
 import { fromJSON, toJSON } from '../transport/json.ts'
+import { resettable } from './reset.ts'
 import {
   type CachedOptions,
   type CacheTarget,
@@ -28,6 +29,9 @@ export const TURN_MS = 1500
 const KEEP_SECONDS = 24 * 3600
 /** How long to wait for the Cache API, in milliseconds. */
 const TIMEOUT_MS = 1000
+
+/** The Cache API cannot be cleared, so a test discards its entries by changing their keys. */
+const keySuffix = /* @__PURE__ */ resettable((id) => id)
 
 /** The subset of the Workers Cache API used here. */
 interface CacheAPI {
@@ -64,14 +68,15 @@ export class SharedCache {
 
   /** Returns undefined if the copy cannot be shared. The key includes the caller's credentials. */
   static async open(
-    { caller, space, prefix, resets }: CacheTarget,
+    { caller, space, prefix }: CacheTarget,
     { shared, maxStale }: CachedOptions,
     timeout: number,
   ): Promise<SharedCache | undefined> {
+    const suffix = keySuffix()
     const scope = cacheAPI() && (await bestEffort(caller.scope, timeout))
     if (typeof scope !== 'string') return undefined
     // A cache with `maxStale` must not use a copy that was read without a quorum.
-    const name = [scope, shared, space.key(''), space.key(prefix), maxStale !== undefined, resets]
+    const name = [scope, shared, space.key(''), space.key(prefix), maxStale !== undefined, suffix]
     const hash = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(toJSON(name)))
     // This host does not exist. The URL is used only as a cache key.
     return new SharedCache(`https://cached.quorate.internal/${new Uint8Array(hash).join('-')}`)

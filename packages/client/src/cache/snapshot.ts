@@ -62,8 +62,6 @@ export interface CacheTarget {
   readonly caller: Caller
   readonly space: KeySpace
   readonly prefix: Bytes
-  /** The number of calls to `discardCopies` before the cache was first read. */
-  readonly resets: number
 }
 
 /** The keys under a prefix at one revision. */

@@ -17,7 +17,8 @@ import {
   STRING,
   settings,
 } from '../base/check.ts'
-import { CACHED_OPTIONS, resets } from '../cache/cached.ts'
+import { CACHED_OPTIONS } from '../cache/cached.ts'
+import { resettable } from '../cache/reset.ts'
 import type { CachedOptions } from '../cache/snapshot.ts'
 import type { HistoryOptions, HistoryPage } from '../kv/history.ts'
 import type { WriteResult } from '../kv/operations.ts'
@@ -102,8 +103,7 @@ const RUN_PARAMETERS = {
  */
 export class Config<Input, Output = Input> {
   readonly #target: ConfigTarget
-  readonly #options: CachedOptions
-  #reader: ConfigReader<Output> | undefined
+  readonly #reader: () => ConfigReader<Output>
 
   constructor(target: ConfigTarget, options: ConfigOptions) {
     this.#target = target
@@ -112,9 +112,10 @@ export class Config<Input, Output = Input> {
     if (fallback && options.maxStale !== undefined)
       invalid('config: options.maxStale needs a definition with failClosed: true')
     // The cache's fallback only tells the reader that there is no copy.
-    this.#options = fallback
+    const cacheOptions = fallback
       ? { ...options, fallback: {} }
       : { ...options, maxStale: options.maxStale ?? DEFAULT_MAX_STALE_MS }
+    this.#reader = resettable(() => new ConfigReader(target, cacheOptions))
   }
 
   /**
@@ -145,7 +146,7 @@ export class Config<Input, Output = Input> {
    */
   async snapshot(options?: CallOptions): Promise<ConfigSnapshot<Output>> {
     check('snapshot', arguments, { options: CALL_OPTIONS })
-    return this.#currentReader().read(options ?? {})
+    return this.#reader().read(options ?? {})
   }
 
   /**
@@ -170,14 +171,7 @@ export class Config<Input, Output = Input> {
     options: ConfigRunOptions = {},
   ): Promise<T> {
     check('run', arguments, RUN_PARAMETERS)
-    return this.#currentReader().run(key, work, options)
-  }
-
-  #currentReader(): ConfigReader<Output> {
-    // A test that resets the caches must also discard the last valid configuration.
-    if (this.#reader?.resets !== resets)
-      this.#reader = new ConfigReader(this.#target, this.#options, resets)
-    return this.#reader
+    return this.#reader().run(key, work, options)
   }
 
   /**

@@ -10,7 +10,7 @@ import {
   type FieldType,
   type FieldTypes,
 } from './types.ts'
-import { Choice, isFieldName, jsonIssue, type Validation, validate } from './values.ts'
+import { type Choice, isFieldName, jsonIssue, type Validation, validate } from './values.ts'
 
 /** Marks a definition, also for a tool that has its own copy of this package. */
 const BRAND = /* @__PURE__ */ Symbol.for('quorate.definition')
@@ -18,13 +18,14 @@ const BRAND = /* @__PURE__ */ Symbol.for('quorate.definition')
 const EXAMPLE =
   "defineConfig('app/', { fields: { checkout: z.boolean() }, fallback: { checkout: false } })"
 
-/** The outputs for each definition's fallback, as far as its validators are synchronous. */
+/** The validated fields of each definition's fallback. */
 const validFallbacks = new WeakMap<ConfigDefinition, ReadonlyMap<string, Validation>>()
 
 /**
  * Defines a configuration. Each field has its own Standard Schema, such as one from Zod, Valibot or
  * ArkType, and is stored as JSON in its own key under `prefix`. Put values that depend on each
  * other into one field. If the names are not known in advance, use `entries` instead of `fields`.
+ * Validators must be synchronous: if one returns a promise, the value is invalid.
  *
  * Export the result from `quorate.config.ts`, so that the CLI finds it. Throws a `ConfigError` if
  * the fallback is invalid, and a `TypeError` if there is neither a `fallback` nor `failClosed`.
@@ -111,22 +112,20 @@ function copyFallback(prefix: string, { $schema: _, ...values }: Record<string, 
   return new Map(Object.entries(values).map(([name, value]) => [name, JSON.stringify(value)]))
 }
 
-/** Throws if the fallback is invalid. Readers check the fields with asynchronous validators. */
+/** Throws if the fallback is invalid. */
 function checkFallback(definition: ConfigDefinition): Map<string, Validation> {
   const { prefix, fields, fallback = new Map<string, string>() } = definition
   const valid = new Map<string, Validation>()
   const issues = [...new Set([...Object.keys(fields), ...fallback.keys()])].flatMap((name) => {
     const result = validateField(definition, name, fallback.get(name))
-    if (result instanceof Promise) return []
-    // A default may read the clock, which a Worker does not have at startup.
-    if (fallback.has(name)) valid.set(name, result)
+    valid.set(name, result)
     return result.issues ?? []
   })
   if (issues.length > 0) throw invalidFallback(prefix, issues)
   return valid
 }
 
-export function invalidFallback(prefix: string, issues: ConfigError['issues']): ConfigError {
+function invalidFallback(prefix: string, issues: ConfigError['issues']): ConfigError {
   return new ConfigError('INVALID_ARGUMENT', `the fallback for "${prefix}" is invalid`, issues)
 }
 
@@ -136,15 +135,17 @@ export function fallbacksOf(definition: ConfigDefinition): Map<string, Choice> {
   const choices = new Map<string, Choice>()
   for (const name of fallback ? [...Object.keys(fields), ...fallback.keys()] : []) {
     const known = validFallbacks.get(definition)?.get(name)
-    const validate = () => known ?? validateField(definition, name, fallback?.get(name))
-    choices.set(name, new Choice(name, validate))
+    const json = fallback?.get(name)
+    // A default is computed again: it may read the clock, which a Worker does not have at startup.
+    const result = known && json ? known : validateField(definition, name, json)
+    choices.set(name, known && result.issues ? known : result)
   }
   return choices
 }
 
 /** Returns the value in `entry`, or the field's default if there is none. */
 export function choiceOf(definition: ConfigDefinition, name: string, entry?: Entry): Choice {
-  return new Choice(name, () => validateField(definition, name, entry?.value), entry)
+  return { ...validateField(definition, name, entry?.value), entry }
 }
 
 /** Returns the schema of a field or record entry, or undefined if the definition lacks the name. */
@@ -158,14 +159,13 @@ export function schemaOf(
 
 /**
  * Validates the JSON of one field with the app's validator. If `json` is undefined, the result is
- * the field's default, or an issue if it has none. It never throws or rejects. It returns a promise
- * only if another attempt could have another result.
+ * the field's default, or an issue if it has none. It never throws.
  */
 export function validateField(
   definition: ConfigDefinition,
   name: string,
   json: string | Uint8Array | undefined,
-): Validation | Promise<Validation> {
+): Validation {
   const schema = schemaOf(definition, name)
   if (schema === undefined) {
     const message = isFieldName(name)

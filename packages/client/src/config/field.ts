@@ -7,15 +7,12 @@
  *
  * A record entry has no fallback. A definition that fails closed has no earlier versions either.
  */
-import { stopwatch } from '../base/time.ts'
 import type { Entry } from '../kv/entry.ts'
 import { choiceOf } from './definition.ts'
 import type { ConfigDefinition } from './types.ts'
-import { type Choice, VALIDATOR_WAIT_MS } from './values.ts'
+import type { Choice } from './values.ts'
 
 const VERSIONS = 4
-/** How long reads wait for a field's earlier versions, in milliseconds. */
-const LOOKUP_WAIT_MS = 500
 
 /** Returns the version before `entry`, unless it is compacted. Rejects if it is unavailable. */
 export type LookUp = (entry: Entry) => Promise<Entry | undefined>
@@ -24,17 +21,12 @@ export type LookUp = (entry: Entry) => Promise<Entry | undefined>
 export class Field {
   /** The stored value, or else the default. Before the first copy, the fallback. */
   readonly first: Choice
-  /** Whether `onError` has been called for this change. */
-  isReported = false
   readonly #definition: ConfigDefinition
   readonly #fallback: Choice | undefined
   /** The earlier versions that this isolate has seen, by number. */
   readonly #earlier = new Map<number, Choice>()
   /** The version at which the search ends. */
   #oldest: number
-  #age = stopwatch()
-  /** The age at which reads stop waiting. They wait for a retry only after `waitAgain`. */
-  #deadline = VALIDATOR_WAIT_MS + LOOKUP_WAIT_MS
 
   /** `previous` is the field before this change. */
   constructor(definition: ConfigDefinition, first: Choice, fallback?: Choice, previous?: Field) {
@@ -43,70 +35,37 @@ export class Field {
     this.#fallback = definition.entries ? undefined : fallback
     const version = first.entry?.version ?? 0
     this.#oldest = definition.fallback ? Math.max(1, version - VERSIONS + 1) : version
-    for (const seen of previous ? [...previous.#earlier.values(), previous.first] : [])
-      this.#remember(seen)
+    if (!previous || !first.issues) return
+    for (const seen of [...previous.#earlier.values(), previous.first]) this.#remember(seen)
   }
 
   /** What readers serve, or undefined if no choice is known to be valid. */
   get served(): Choice | undefined {
-    return [...this.#versions(), this.#fallback].find((choice) => choice?.isValid)
+    return [this.#reached(), this.#fallback].find((choice) => choice && !choice.issues)
   }
 
-  /** Whether another attempt would change nothing. */
-  get isFinal(): boolean {
-    const versions = this.#versions()
-    const isComplete = !this.#needsEarlier(versions.at(-1) as Choice)
-    const hasVerdict = (this.served ?? this.#fallback)?.isFinal ?? true
-    return isComplete && hasVerdict && versions.every(({ isFinal }) => isFinal)
+  /** Whether the search has ended. Until then, the field has its fallback. */
+  get isResolved(): boolean {
+    return !this.#needsEarlier(this.#reached())
   }
 
-  /** How much longer reads wait for the first attempt, in milliseconds. */
-  get waitMs(): number {
-    const awaitsFallback = this.#fallback?.isPending && !this.served
-    return Math.max(this.#deadline, awaitsFallback ? VALIDATOR_WAIT_MS : 0) - this.#age()
-  }
-
-  /** Makes reads wait for the next attempt as they did for the first. */
-  waitAgain(): void {
-    this.#age = stopwatch()
-    this.#deadline = VALIDATOR_WAIT_MS + LOOKUP_WAIT_MS
-  }
-
-  /** Validates the choices in order, and looks up the missing ones. It never rejects. */
+  /** Looks up earlier versions until the search ends. If it rejects, another call resumes it. */
   async resolve(lookUp: LookUp): Promise<void> {
-    await this.first.check()
-    if (this.first.isValid) this.#earlier.clear()
-    this.#deadline = Math.min(this.#deadline, this.#age() + LOOKUP_WAIT_MS)
-    await this.#search(this.first, lookUp).catch(() => {})
-    if (!this.served) await this.#fallback?.check()
-    this.#deadline = 0
-  }
-
-  async #search(later: Choice, lookUp: LookUp): Promise<void> {
-    if (!this.#needsEarlier(later)) return
-    const entry = !this.#before(later) && (await lookUp(later.entry))
-    if (entry) this.#remember(choiceOf(this.#definition, entry.key, entry))
-    const earlier = this.#before(later)
-    if (earlier === undefined) {
-      this.#oldest = later.entry.version
-      return
+    for (let last = this.#reached(); this.#needsEarlier(last); last = this.#reached()) {
+      const entry = await lookUp(last.entry)
+      if (entry) this.#remember(choiceOf(this.#definition, entry.key, entry))
+      if (this.#reached() === last) this.#oldest = last.entry.version
     }
-    await earlier.check()
-    await this.#search(earlier, lookUp)
   }
 
-  /** Lists the known versions, newest first, up to a valid one or a gap. */
-  #versions(from = this.first): Choice[] {
-    const earlier = this.#needsEarlier(from) && this.#before(from)
-    return earlier ? [from, ...this.#versions(earlier)] : [from]
+  /** Steps back through the known versions, and returns the first valid one, or else the last. */
+  #reached(from = this.first): Choice {
+    const earlier = this.#needsEarlier(from) && this.#earlier.get(from.entry.version - 1)
+    return earlier ? this.#reached(earlier) : from
   }
 
   #needsEarlier(choice: Choice): choice is Choice & { readonly entry: Entry } {
-    return !choice.isValid && (choice.entry?.version ?? 0) > this.#oldest
-  }
-
-  #before({ entry }: { readonly entry: Entry }): Choice | undefined {
-    return this.#earlier.get(entry.version - 1)
+    return Boolean(choice.issues) && (choice.entry?.version ?? 0) > this.#oldest
   }
 
   /** A delete restarts a key's versions at 1, with a new `createRevision`. */

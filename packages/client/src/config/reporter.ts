@@ -6,7 +6,7 @@ import { waitUntil } from '#wait-until'
 import { toBytes, toText } from '../base/keys.ts'
 import { stopwatch } from '../base/time.ts'
 import type { Input } from '../base/wire.ts'
-import { resets } from '../cache/cached.ts'
+import { resettable } from '../cache/reset.ts'
 import type { Rejection, ReportRolloutRequest } from '../generated/messages.ts'
 import { ReportRollout } from '../generated/rpcs.ts'
 import type { ConfigIssue } from './types.ts'
@@ -29,19 +29,19 @@ export type Report = Omit<Input<ReportRolloutRequest>, 'prefix'>
 
 /** When each of the most recent keys was added. */
 class Recent {
-  readonly #ages = new Map<string, () => number>()
+  readonly #ages = resettable(() => new Map<string, () => number>())
 
   has(key: string, withinMs = Number.POSITIVE_INFINITY): boolean {
-    return (this.#ages.get(key)?.() ?? withinMs) < withinMs
+    return (this.#ages().get(key)?.() ?? withinMs) < withinMs
   }
 
   /** Returns false instead if it already has the key. */
   add(key: string, withinMs?: number): boolean {
     if (this.has(key, withinMs)) return false
-    this.#ages.delete(key)
-    const [oldest = ''] = this.#ages.keys()
-    if (this.#ages.size >= MAX_REMEMBERED) this.#ages.delete(oldest)
-    this.#ages.set(key, stopwatch())
+    this.#ages().delete(key)
+    const [oldest = ''] = this.#ages().keys()
+    if (this.#ages().size >= MAX_REMEMBERED) this.#ages().delete(oldest)
+    this.#ages().set(key, stopwatch())
     return true
   }
 }
@@ -67,7 +67,7 @@ export class Reporter {
   }
 
   /** Returns whether to report a request of a user who is in the sample. */
-  takeTurn(id: bigint, user: number): boolean {
+  admit(id: bigint, user: number): boolean {
     if (failedReports.has(this.#keyOf(id), PAUSE_MS)) return false
     for (let slot = 0; slot < USER_BURST; slot++)
       if (sampledUsers.add(this.#keyOf(id, `${user}/${slot}`), 1000 * USER_BURST)) return true
@@ -113,7 +113,7 @@ export class Reporter {
   }
 
   #keyOf(id: bigint | number, name = ''): string {
-    return `${resets}/${this.#cluster}/${id}/${name}`
+    return `${this.#cluster}/${id}/${name}`
   }
 }
 

@@ -7,15 +7,13 @@ import { schemaOf, validateField } from './definition.ts'
 import { type Report, Reporter, reasonOf } from './reporter.ts'
 import { trackReads } from './track-reads.ts'
 import type { ConfigDefinition, ConfigSnapshot, Frozen } from './types.ts'
-import { Choice, objectOf } from './values.ts'
+import { objectOf } from './values.ts'
 import type { ConfigTarget } from './writer.ts'
 
 /** A reader ignores a trial that exceeds these bounds. The cluster's limits are within them. */
 const MAX_PERCENT = 50
 const MAX_CHANGES = 16
 const MAX_BYTES = 32 * 1024
-/** How often an asynchronous validator runs until it accepts the candidate, in milliseconds. */
-const RECHECK_MS = 2000
 
 /** The part that one request has in a rollout. */
 export interface Assignment<Output> {
@@ -57,12 +55,12 @@ export class Trials {
     const hashFor = (purpose: string) => hash(`${purpose}/${id}/${user}`)
     const isAssigned = (100 * hashFor('group')) / 2 ** 32 < trial.percent
     // A candidate that this app has not accepted must not pass, but need not harm the request.
-    const rejections = isAssigned ? await candidate.validate() : []
+    const rejections = isAssigned ? candidate.rejections : []
     const isTrial = isAssigned && rejections.length === 0
     const snapshot = isTrial ? candidate.applyTo(stored) : stored
     const oneIn = isAssigned ? trial.trial_one_in : trial.control_one_in
     const report = { id, step, user: hashFor('user'), trial: isAssigned }
-    if (hashFor('sample') * oneIn >= 2 ** 32 || !reporter.takeTurn(id, report.user))
+    if (hashFor('sample') * oneIn >= 2 ** 32 || !reporter.admit(id, report.user))
       return { snapshot, isTrial }
 
     const bits = new Map(candidate.bits)
@@ -119,11 +117,11 @@ class Candidate {
   readonly name: string
   /** Each field's bit in a report. */
   readonly bits = new Map<string, number>()
-  readonly #choices = new Map<string, Choice>()
+  /** What the app's validators reject. */
+  readonly rejections: { field: string; reason: string }[] = []
+  readonly #changes = new Map<string, unknown>()
   /** The configuration with the changes, for each one without them. */
   readonly #values = new WeakMap<object, object>()
-  /** Undefined until the first validation has finished or timed out. */
-  #sinceCheck: (() => number) | undefined
 
   constructor(name: string, definition: ConfigDefinition, { changes }: Trial) {
     this.name = name
@@ -131,32 +129,17 @@ class Candidate {
       if (!schemaOf(definition, field)) continue
       const json = value.length > 0 ? value : undefined
       this.bits.set(field, 1 << i)
-      this.#choices.set(field, new Choice(field, () => validateField(definition, field, json)))
+      const result = validateField(definition, field, json)
+      if (result.issues) this.rejections.push({ field, reason: reasonOf(result.issues) })
+      else this.#changes.set(field, result.value)
     }
   }
 
-  /** Returns what the app's validators reject. Only the first requests wait for them. */
-  async validate(): Promise<{ field: string; reason: string }[]> {
-    const check = () => Promise.all([...this.#choices.values()].map((choice) => choice.check()))
-    if (this.#sinceCheck === undefined) {
-      await check()
-      this.#sinceCheck = stopwatch()
-    }
-    const rejections = [...this.#choices].flatMap(([field, { result }]) =>
-      result.issues ? [{ field, reason: reasonOf(result.issues) }] : [],
-    )
-    if (rejections.length > 0 && this.#sinceCheck() >= RECHECK_MS) {
-      this.#sinceCheck = stopwatch()
-      waitUntil(check())
-    }
-    return rejections
-  }
-
-  /** Requires that `validate` has found nothing. */
+  /** Requires that there are no rejections. */
   applyTo<Output>(stored: ConfigSnapshot<Output>): ConfigSnapshot<Output> {
     const base = stored.value as object
-    const changes = Array.from(this.#choices, ([name, { result }]) => [name, result.value] as const)
-    const value = this.#values.get(base) ?? objectOf(new Map([...Object.entries(base), ...changes]))
+    const value =
+      this.#values.get(base) ?? objectOf(new Map([...Object.entries(base), ...this.#changes]))
     this.#values.set(base, value)
     const invalid = stored.invalid.filter(({ field }) => !this.bits.has(field))
     return { ...stored, value: value as Frozen<Output>, invalid }

@@ -1,9 +1,8 @@
 /** Converts between the JSON of a field and its validated value. */
 import { isPlain } from '../base/check.ts'
 import { describe } from '../base/errors.ts'
-import { pause } from '../base/time.ts'
 import type { Entry } from '../kv/entry.ts'
-import type { ConfigField, ConfigIssue, SchemaResult } from './types.ts'
+import type { ConfigField, ConfigIssue } from './types.ts'
 
 export type Validation =
   | { readonly value: unknown; readonly issues?: undefined }
@@ -11,49 +10,17 @@ export type Validation =
 
 /** The keys that the cluster keeps under a configuration's prefix. They are not fields. */
 export const ROLLOUT_KEYS = '.rollout/'
-/** How long a read waits for an asynchronous validator, in milliseconds. */
-export const VALIDATOR_WAIT_MS = 2000
 /** How many issues are kept for one value. A long list can have one for each item. */
 const MAX_ISSUES = 20
 /** The maximum nesting of a value. It also stops the traversal of a circular value. */
 const MAX_DEPTH = 64
 
-/** A value that a field could have, and the validator's latest verdict on it. */
-export class Choice {
-  readonly entry: Entry | undefined
-  readonly #validate: () => Validation | Promise<Validation>
-  result: Validation
-  /** True until the validator has finished once. */
-  isPending = true
-  /** False after an asynchronous rejection, which a service that is down may have caused. */
-  isFinal = false
+/** Zod also returns a promise if a synchronous refinement or transform throws. */
+const RETURNED_PROMISE =
+  'the validator is asynchronous or has thrown. It must return its result synchronously'
 
-  constructor(name: string, validate: () => Validation | Promise<Validation>, entry?: Entry) {
-    this.entry = entry
-    this.#validate = validate
-    this.result = { issues: [{ path: [name], message: 'the validator has not finished' }] }
-  }
-
-  get isValid(): boolean {
-    return !this.result.issues
-  }
-
-  /** Runs the validator unless its verdict is final, and waits up to two seconds for it. */
-  async check(): Promise<void> {
-    if (this.isFinal) return
-    const result = this.#validate()
-    if (!(result instanceof Promise)) return this.#record(result, true)
-    const recorded = result.then((late) => this.#record(late, !late.issues))
-    await pause(VALIDATOR_WAIT_MS, undefined, recorded)
-  }
-
-  #record(result: Validation, isFinal: boolean): void {
-    if (this.isFinal) return
-    this.result = result
-    this.isPending = false
-    this.isFinal = isFinal
-  }
-}
+/** A value that a field could have. `entry` is absent for a default or a fallback. */
+export type Choice = Validation & { readonly entry?: Entry | undefined }
 
 /**
  * Reports whether a key, relative to the configuration's prefix, can be a field. That excludes
@@ -100,12 +67,17 @@ export function validate(
   field: ConfigField,
   name: string,
   json: string | Uint8Array | undefined,
-): Validation | Promise<Validation> {
+): Validation {
   const parsed = json === undefined ? { value: undefined } : parse(name, json)
   if (parsed.issues) return parsed
   const rejected = (message: string): Validation => ({ issues: [{ path: [name], message }] })
-  const onThrown = async (thrown: unknown) => rejected(`the validator threw: ${describe(thrown)}`)
-  const onResult = (result: SchemaResult<unknown>): Validation => {
+  try {
+    const result = run(field, parsed.value)
+    if ('then' in result) {
+      // An unhandled rejection would end a Node.js process.
+      Promise.resolve(result).catch(() => {})
+      return rejected(RETURNED_PROMISE)
+    }
     if (!result.issues) return { value: frozenCopy(result.value) }
     if (json === undefined) return rejected('the field is required, and has no default')
     // Validators may use subclasses of Array, which `map` would preserve.
@@ -114,14 +86,8 @@ export function validate(
       message,
     }))
     return { issues }
-  }
-  try {
-    const result = run(field, parsed.value)
-    return 'then' in result
-      ? Promise.resolve(result).then(onResult).catch(onThrown)
-      : onResult(result)
   } catch (thrown) {
-    return onThrown(thrown)
+    return rejected(`the validator threw: ${describe(thrown)}`)
   }
 }
 

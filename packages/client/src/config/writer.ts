@@ -4,7 +4,7 @@ import { PLAIN } from '../base/check.ts'
 import { QuorateError, toError } from '../base/errors.ts'
 import { type KeySpace, type Range, toBytes, toText } from '../base/keys.ts'
 import { withJSON } from '../base/stringify.ts'
-import { abortable, createDeadline, sleep, stopwatch } from '../base/time.ts'
+import { sleep, stopwatch } from '../base/time.ts'
 import { settleWrite } from '../cache/settle.ts'
 import { EndRollout, GetRollout, StartRollout } from '../generated/rpcs.ts'
 import type { Entry } from '../kv/entry.ts'
@@ -77,7 +77,7 @@ export async function rollbackConfig(
     others.map(({ key }) => ({ path: [key], message: NOT_A_FIELD })),
   )
   const restored = new Map(fields.map(({ key, entry }) => [key, entry?.value ?? null]))
-  await requireValid(definition, restored, timeout, signal)
+  requireValid(definition, restored)
   const { changes: _, changed: __, ...result } = await keys.rollback(ALL, revision, options)
   return withJSON(result)
 }
@@ -90,7 +90,7 @@ export async function startRollout(
 ): Promise<Pick<ConfigRollout, 'id'>> {
   const { signal, timeout = caller.timeout, message, stages, ignore } = options
   const changes = encode(definition, patch)
-  await requireValid(definition, changes, timeout, signal)
+  requireValid(definition, changes)
   const request = {
     prefix: space.key(''),
     changes: Array.from(changes, ([field, json]) => ({ field, value: toBytes(json ?? '') })),
@@ -154,9 +154,9 @@ async function commitUpdate(
     const stored = new Map(entries?.map((entry) => [entry.key, entry]))
     const { changes, used } =
       typeof update === 'function'
-        ? await runUpdate(definition, stored, update)
+        ? runUpdate(definition, stored, update)
         : { changes: update, used: update.keys() }
-    await requireValid(definition, changes, timeout, signal)
+    requireValid(definition, changes)
     const guard = entries && { stored, revision: ifRevision ?? entries.revision, scope: [...used] }
     const { succeeded, revision } = await configTransaction(keys, '', changes, { guard }).commit(
       options,
@@ -176,7 +176,7 @@ async function commitUpdate(
  * Calls `update` with the stored values. Returns what it changes, and the fields that it has used.
  * A field that is invalid or missing would not have its declared type, so reading it throws.
  */
-async function runUpdate(
+function runUpdate(
   definition: ConfigDefinition,
   stored: ReadonlyMap<string, Entry>,
   update: Update,
@@ -186,14 +186,13 @@ async function runUpdate(
   const choices = new Map(
     fields.map((name) => [name, choiceOf(definition, name, stored.get(name))]),
   )
-  await Promise.all([...choices.values()].map((choice) => choice.check()))
   const values: Record<string, unknown> = {}
-  for (const [name, { entry, isValid }] of choices)
-    if (entry && isValid) values[name] = parse(name, entry.value).value
+  for (const [name, { entry, issues }] of choices)
+    if (entry && !issues) values[name] = parse(name, entry.value).value
   const used = new Set<string>()
   const get = (current: object, name: string | symbol): unknown => {
     if (typeof name !== 'string' || !schemaOf(definition, name)) return Reflect.get(current, name)
-    const issues = choices.get(name)?.result.issues
+    const issues = choices.get(name)?.issues
     const summary = `${summaryOf(definition)}. Set a value first`
     if (issues) throw new ConfigError('FAILED_PRECONDITION', summary, issues)
     used.add(name)
@@ -241,21 +240,11 @@ function patchIssue(name: string, value: unknown): ConfigIssue | undefined {
   return value === RESET ? undefined : jsonIssue(value, path)
 }
 
-async function requireValid(
-  definition: ConfigDefinition,
-  changes: FieldChanges,
-  timeout: number,
-  signal?: AbortSignal,
-): Promise<void> {
-  const deadline = createDeadline(timeout, signal)
-  const checks = Array.from(changes, ([name, json]) =>
-    validateField(definition, name, json ?? undefined),
+function requireValid(definition: ConfigDefinition, changes: FieldChanges): void {
+  const issues = [...changes].flatMap(
+    ([name, json]) => validateField(definition, name, json ?? undefined).issues ?? [],
   )
-  const results = await abortable(deadline.signal, Promise.all(checks)).finally(deadline.release)
-  rejectIssues(
-    definition,
-    results.flatMap(({ issues = [] }) => issues),
-  )
+  rejectIssues(definition, issues)
 }
 
 function rejectIssues(definition: ConfigDefinition, issues: readonly ConfigIssue[]): void {

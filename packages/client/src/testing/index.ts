@@ -11,7 +11,7 @@ import {
   STRING,
   settings,
 } from '../base/check.ts'
-import { discardCopies } from '../cache/cached.ts'
+import { discardCopies } from '../cache/reset.ts'
 import type { Client } from '../client.ts'
 import { type BindingOptions, type ConnectOptions, connect } from '../connect.ts'
 import { isBinding } from '../transport/binding.ts'

@@ -77,15 +77,6 @@ describe('concurrent requests', () => {
     expect(calls - before).toBeLessThan(20)
   })
 
-  test('do not wait for the validator of a canceled request', async () => {
-    const controller = new AbortController()
-    const stuck = app('config', { signal: controller.signal }).catch(() => {})
-    await expect.poll(() => app('lookups')).toBe(1)
-    controller.abort()
-    await stuck
-    await expect.poll(() => app('config')).toEqual(['count'])
-  })
-
   test('share the lookup of an earlier version', async () => {
     const results = await Promise.all(Array.from({ length: 10 }, () => app('typo/10')))
     expect(results).toEqual(Array(10).fill([{ n: 7 }, 1, 1]))

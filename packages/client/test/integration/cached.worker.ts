@@ -46,15 +46,6 @@ const stubBinding = {
 }
 const shortLived = connect(stubBinding).cached('', { maxStale: 20 })
 let arrivals = 0
-let lookups = 0
-/** Its first run never ends. */
-const validate = async (value: unknown) => {
-  await scheduler.wait(++lookups === 1 ? 600_000 : 1)
-  return { value }
-}
-const config = connect(stubBinding).config(
-  defineConfig('', { entries: { '~standard': { validate } }, fallback: {} }),
-)
 
 /** A configuration whose stored value is invalid. Only a lookup finds the valid one. */
 const typo = { lookups: 0, errors: 0, arrivals: 0 }
@@ -105,13 +96,11 @@ const STUB_ROUTES: Record<string, (argument: string) => unknown> = {
     for (arrivals++; arrivals < Number(count); ) await scheduler.wait(1)
     return (await shortLived.snapshot({ timeout: 600_000 })).stale
   },
-  config: async () => Object.keys(await config.get({ timeout: 600_000 })),
   /** Reads once `count` requests have arrived. */
   async typo(count) {
     for (typo.arrivals++; typo.arrivals < Number(count); ) await scheduler.wait(1)
     return [await withTypo.get(), typo.lookups, typo.errors]
   },
-  lookups: () => lookups,
   shared: readShared,
   timers: readWithFakeTimers,
 }
