@@ -19,16 +19,9 @@ export const QUORATE_VERSION = '0.3.0'
 
 /** The first release that supports each cluster format, and so the limit for a rollback. */
 export const FIRST_RELEASE_BY_FORMAT: ReadonlyMap<number, string> = new Map([
-  [5, '0.2.0'],
   [6, '0.3.0'],
   [7, '0.4.0'],
 ])
-
-/** The first cluster format that has API keys. */
-export const API_KEY_FORMAT = 6
-
-/** The first cluster format in which users can change their own password. */
-export const OWN_PASSWORD_FORMAT = 6
 
 /** The first cluster format that has rollouts. */
 export const ROLLOUT_FORMAT = 6
@@ -37,4 +30,4 @@ export const ROLLOUT_FORMAT = 6
  * The oldest cluster format that this version runs in. A cluster that started in an older one still
  * has rows and log entries from that time, so they remain readable.
  */
-export const OLDEST_FORMAT = 5
+export const OLDEST_FORMAT = 6

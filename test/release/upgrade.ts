@@ -9,7 +9,6 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { API_KEY_FORMAT, ROLLOUT_FORMAT } from '../../src/version.ts'
 import { type Json, post } from '../chaos/api.ts'
 import { buildChecker } from '../chaos/programs.ts'
 import { b64 } from '../harness/encoding.ts'
@@ -84,15 +83,6 @@ await step('new release', async () => {
   await createCluster('created-by-new')
   await checkPhase('ready', 'old')
 })
-await step('an API key cannot be created yet', async () => {
-  await call(historyUrl(), '/v3/auth/user/add', { name: 'ci', options: { no_password: true } })
-  if (deployment.builds.old.format < API_KEY_FORMAT)
-    await eventually(() => assert.rejects(createApiKey(), /quorate upgrade finalize/))
-})
-await step('a rollout cannot start yet', async () => {
-  if (deployment.builds.old.format < ROLLOUT_FORMAT)
-    await eventually(() => assert.rejects(startRollout(), /quorate upgrade finalize/))
-})
 await step('rollback', async () => {
   await deployment.deploy(everywhere('old'))
   await checkPhase('finalized', 'old')
@@ -108,7 +98,10 @@ await step('finalize', async () => {
 await step('a value from the old release can be restored', async () => {
   await checkHistoryAfterFinalize(historyUrl(), oldRevision)
 })
-await step('an API key can be created', () => eventually(createApiKey))
+await step('an API key can be created', async () => {
+  await call(historyUrl(), '/v3/auth/user/add', { name: 'ci', options: { no_password: true } })
+  await eventually(createApiKey)
+})
 await step('a rollout can start', () => eventually(startRollout))
 await step('old code rejects the finalized data', async () => {
   await deployment.deploy(everywhere('old'))

@@ -9,7 +9,6 @@ import type { Clock } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { logIndex, type RequestId } from '../../types.ts'
-import { API_KEY_FORMAT, OWN_PASSWORD_FORMAT, ROLLOUT_FORMAT } from '../../version.ts'
 import { permitsRequest } from '../access/permissions.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
@@ -28,15 +27,6 @@ import type { HandlerContext } from './context.ts'
 
 const Method = quorate.member.Method
 type Call = IncomingCall
-
-/** The first cluster format of each write that the oldest supported release cannot apply. */
-const FIRST_FORMATS: Readonly<Partial<Record<quorate.member.Method, number>>> = {
-  [Method.API_KEY_CREATE]: API_KEY_FORMAT,
-  [Method.API_KEY_REVOKE]: API_KEY_FORMAT,
-  [Method.USER_CHANGE_OWN_PASSWORD]: OWN_PASSWORD_FORMAT,
-  [Method.START_ROLLOUT]: ROLLOUT_FORMAT,
-  [Method.STEP_ROLLOUT]: ROLLOUT_FORMAT,
-}
 
 /** The steps that have been completed for a write. */
 interface WriteProgress {
@@ -80,7 +70,7 @@ export class WriteCalls {
     const denial = checkPermission(engine, call, id, principal, request)
     const isDuplicate = recent !== null || engine.writes.get(id) !== undefined
     const account = accountOf(call)
-    let rejection = denial ?? checkFormat(engine, method)
+    let rejection = denial
     if (rejection === null && !isDuplicate && isRolloutRequest(request))
       rejection = checkRollout(engine, request, account.name, principal)
     if (rejection === null && !isDuplicate && !isStateRequest(request)) {
@@ -226,11 +216,6 @@ function checkRollout(
 ): EtcdError | null {
   const result = rollouts.check(request, principal ?? ANONYMOUS_PRINCIPAL)
   return resultToError(result) ?? schemas.checkPuts(rollouts.putsOf(request), accountName)
-}
-
-/** Returns an error if the cluster's format has no log entry for the method. */
-function checkFormat({ flags }: Engine, method: PendingWrite['method']): EtcdError | null {
-  return flags.format < (FIRST_FORMATS[method] ?? 0) ? Errors.upgradeNotFinalized() : null
 }
 
 function mayPutKeys({ store }: Engine, principal: Principal | null, shape: WriteShape): boolean {

@@ -95,7 +95,7 @@ export class NewerDataError extends Error {
 export class OlderDataError extends Error {
   constructor(format: number) {
     super(
-      `quorate: this member's data has format ${format}, but this version needs at least ${OLDEST_FORMAT}. The data is unchanged: deploy release 0.2.0, run "quorate upgrade finalize", and then deploy this version again. If the cluster is already finalized, remove this member and add it again`,
+      `quorate: this member's data has format ${format}, but this version needs at least ${OLDEST_FORMAT}. The data is unchanged: deploy release 0.3.0, run "quorate upgrade finalize", and then deploy this version again. If the cluster is already finalized, remove this member and add it again`,
     )
     this.name = 'OlderDataError'
   }

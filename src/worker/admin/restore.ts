@@ -27,7 +27,7 @@ import {
 } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64, toNumber } from '../../proto/int64.ts'
-import { API_KEY_FORMAT, ETCD_STORAGE_VERSION } from '../../version.ts'
+import { ETCD_STORAGE_VERSION } from '../../version.ts'
 import { Method } from '../context/contract.ts'
 import { withBodyTimeout } from '../http/body.ts'
 import { callOptions } from '../http/headers.ts'
@@ -109,23 +109,9 @@ class Restore<E> {
     return created ? { revision: toNumber(revision), compacted: toNumber(compacted), sum } : null
   }
 
-  /**
-   * Returns the lowest format that the new cluster may have. Throws an EtcdError if that would
-   * finalize an upgrade. A forced restore may, because a cluster without a quorum cannot.
-   */
-  #minFormat(hasApiKeys: boolean, force: boolean): number {
-    const minFormat = hasApiKeys ? API_KEY_FORMAT : 0
-    const { deploymentFormat = minFormat } = this.#record
-    if (deploymentFormat < minFormat && !force) throw Errors.upgradeNotFinalized()
-    return minFormat
-  }
-
   /** Creates the cluster. If it exists, initializes the members that are still uninitialized. */
-  async createCluster(restored?: quorate.member.IRestored, minFormat = 0): Promise<void> {
-    const { deploymentFormat = minFormat } = this.#record
-    const record =
-      deploymentFormat < minFormat ? { ...this.#record, deploymentFormat: minFormat } : this.#record
-    throwIfError(await this.#context.ports.create(record, this.#context, restored))
+  async createCluster(restored?: quorate.member.IRestored): Promise<void> {
+    throwIfError(await this.#context.ports.create(this.#record, this.#context, restored))
   }
 
   write(number: number, block: Uint8Array): Promise<Uint8Array> {
@@ -140,12 +126,11 @@ class Restore<E> {
   async import(
     { read, size, sum }: SnapshotFile,
     options: RestoreOptions,
-    { report, force }: RestoreRequest,
+    { report }: RestoreRequest,
   ): Promise<InitialState> {
     let restored = 0
     const reader = await Reader.open(read, size)
     const state = await readRestoredState(reader, options)
-    const minFormat = this.#minFormat(state.apiKeys.length > 0, force)
     await this.#repeatStep({ header: state.header })
     for await (const { data, last } of restoreChunks(reader, state, options)) {
       if (!last) {
@@ -157,7 +142,7 @@ class Restore<E> {
         continue
       }
       await this.#repeatStep({ drop: true })
-      await this.createCluster({ id: this.#id, chunk: data, flags: state.flags, sum }, minFormat)
+      await this.createCluster({ id: this.#id, chunk: data, flags: state.flags, sum })
       return { revision: state.revision, compacted: state.compacted, sum }
     }
     throw new Error('the snapshot ended without a last chunk')
@@ -197,7 +182,7 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
       : await findBackup(backupBucket(context.env), checkBackupKey(from))
   const work = async (report: ProgressReporter): Promise<Response> => {
     const create = async (pending: ClusterRecord, cacheLifetimeMs: number | null = null) => {
-      const request = { source, bump, skipHashCheck, force, report, cacheLifetimeMs }
+      const request = { source, bump, skipHashCheck, report, cacheLifetimeMs }
       const budget = { memory: context.memory, account: { pool: cluster, name: 'restore' } }
       const release = await holdMemory(budget, RESTORE_MEMORY_BYTES)
       return importSnapshot(new Restore(context, pending), cluster, request).finally(release)
@@ -280,7 +265,6 @@ interface RestoreRequest {
   readonly source: Source
   readonly bump: number
   readonly skipHashCheck: boolean
-  readonly force: boolean
   /** Receives the number of bytes that the initial member has imported. */
   readonly report: ProgressReporter
 }

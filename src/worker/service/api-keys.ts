@@ -60,6 +60,5 @@ export async function revokeApiKeys(scope: RequestScope, user: string): Promise<
   const body = encode('ApiKeyRevokeRequest', { user })
   const call = buildCall(Method.API_KEY_REVOKE, body, true, AS_ADMIN)
   const response = await callMember(scope.ports.client(scope.target, scope), call, false)
-  if (response.reason !== 'apiKeyNotFound' && response.reason !== 'upgradeNotFinalized')
-    bodyOrThrow(response)
+  if (response.reason !== 'apiKeyNotFound') bodyOrThrow(response)
 }

@@ -356,8 +356,7 @@ export async function bootstrapAuth<E>(context: RequestScope<E>): Promise<CallRe
 
 /**
  * Removes root's stored hash if it matches the deployment's root password. A backup of a
- * self-hosted cluster, or of a default cluster that 0.1.0 created, has such a hash. Throws an
- * EtcdError if a call fails.
+ * self-hosted cluster has such a hash. Throws an EtcdError if a call fails.
  */
 export async function removeRootPasswordHash<E extends PasswordEnv>(
   context: RequestScope<E>,

@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { settleWaitMs } from '../../../src/etcd/settle.ts'
-import { ROLLOUT_FORMAT } from '../../../src/version.ts'
 import { post } from '../../chaos/api.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { start, temporaryDir, waitForUrl } from '../../harness/processes.ts'
@@ -20,7 +19,7 @@ import { filesOf, recordedReleases } from '../../release/releases.ts'
 
 test.for(recordedReleases())(
   'the data of release $version can be served, exported and restored',
-  async ({ version, format }, { onTestFinished }) => {
+  async ({ version }, { onTestFinished }) => {
     const files = filesOf(version)
     const dir = temporaryDir(onTestFinished)
     execFileSync('tar', ['-xzf', files.data, '-C', dir])
@@ -68,7 +67,6 @@ test.for(recordedReleases())(
       }
     }
 
-    if (format < ROLLOUT_FORMAT) return
     const url = `${base}/clusters/rollouts`
     const summary = 'on=true'
     expect(await readRollout(url, 'promoted/')).toMatchObject({ state: 'PROMOTED', summary })

@@ -23,7 +23,7 @@ type MaxFormats = Record<string, number>
 
 function createCluster(maxFormats: MaxFormats, config: Config = {}): Cluster {
   const cluster = Cluster.alwaysAwake(5, (name) => ({
-    maxFormat: maxFormats[name] ?? 5,
+    maxFormat: maxFormats[name] ?? 6,
     ...config,
   }))
   clusters.push(cluster)
@@ -83,10 +83,10 @@ function entryFormats({ liveEngine: { log } }: ClusterMember): number[] {
 
 describe('the cluster format', () => {
   test('starts at the highest format that all initial members support', () => {
-    const { m1 } = createCluster({ ...allAt(7), m2: 6 })
+    const { m1 } = createCluster({ ...allAt(8), m2: 7 })
     m1.put('a')
-    expect(m1.engine?.flags.format).toBe(6)
-    expect(entryFormats(m1)[0]).toBe(6)
+    expect(m1.engine?.flags.format).toBe(7)
+    expect(entryFormats(m1)[0]).toBe(7)
   })
 
   /** Bootstraps a cluster with m1 and m2 only: m3 goes down before it is introduced. */
@@ -94,7 +94,7 @@ describe('the cluster format', () => {
     const cluster = new Cluster({
       created: false,
       alwaysAwake: true,
-      config: (name) => ({ maxFormat: maxFormats[name] ?? 5 }),
+      config: (name) => ({ maxFormat: maxFormats[name] ?? 6 }),
     })
     clusters.push(cluster)
     const { m1, m3 } = cluster
@@ -108,70 +108,70 @@ describe('the cluster format', () => {
   }
 
   test('of the first log entries is the same on an initial member that joins late', () => {
-    const maxFormats = allAt(6)
+    const maxFormats = allAt(7)
     const cluster = withLateInitialMember(maxFormats)
     const { m1, m2, m3 } = cluster
-    Object.assign(maxFormats, allAt(7))
+    Object.assign(maxFormats, allAt(8))
     for (const member of [m1, m2]) member.evict()
     m3.start()
     m1.put('b')
-    m1.call(raiseFormat(7))
-    waitForFormat(cluster, 7)
+    m1.call(raiseFormat(8))
+    waitForFormat(cluster, 8)
     m3.put('c')
     expect(entryFormats(m3)).toEqual(entryFormats(m1))
-    expect(entryFormats(m3)[0]).toBe(6)
-    expect(cluster.members.map((m) => m.engine?.identity.format)).toEqual([6, 6, 6])
+    expect(entryFormats(m3)[0]).toBe(7)
+    expect(cluster.members.map((m) => m.engine?.identity.format)).toEqual([7, 7, 7])
   })
 
-  test('reaches a late initial member in a snapshot if the log starts in format 4', () => {
-    const cluster = withLateInitialMember(allAt(5))
+  test('reaches a late initial member in a snapshot if the log starts in format 5', () => {
+    const cluster = withLateInitialMember(allAt(6))
     const { m1, m2, m3 } = cluster
     cluster.run(1000)
-    for (const member of [m1, m2]) setStoredFormats(member, { first: 4, current: 5 })
+    for (const member of [m1, m2]) setStoredFormats(member, { first: 5, current: 6 })
     m3.start()
     m1.put('b')
-    waitForFormat(cluster, 5)
-    expect([m3.liveEngine.identity.format, m3.has('a'), m3.aborts]).toEqual([4, true, []])
+    waitForFormat(cluster, 6)
+    expect([m3.liveEngine.identity.format, m3.has('a'), m3.aborts]).toEqual([5, true, []])
   })
 
-  test('reaches a member that restarts while it joins a cluster that started in format 4', () => {
-    const cluster = createCluster(allAt(5))
+  test('reaches a member that restarts while it joins a cluster that started in format 5', () => {
+    const cluster = createCluster(allAt(6))
     cluster.m1.put('a')
     cluster.run(1000)
-    for (const member of cluster.members) setStoredFormats(member, { first: 4, current: 5 })
+    for (const member of cluster.members) setStoredFormats(member, { first: 5, current: 6 })
     cluster.m1.put('b')
     cluster.run(10_000)
     cluster.afterEvent = (member) => {
-      if (member.engine?.flags.format === 4) member.partition()
+      if (member.engine?.flags.format === 5) member.partition()
     }
     cluster.add('m4', { learner: true })
     cluster.run(1000)
     const { m4 } = cluster
     m4.restart()
     cluster.run(1000)
-    expect(formats(cluster)).toEqual([5, 5, 5, 4])
+    expect(formats(cluster)).toEqual([6, 6, 6, 5])
     cluster.afterEvent = () => {}
     m4.heal()
-    waitForFormat(cluster, 5)
+    waitForFormat(cluster, 6)
     expect(m4.has('a')).toBe(true)
   })
 
-  test.each([4, 6])('of a snapshot is rejected if it is %i and the member supports 5', (format) => {
-    const cluster = createCluster(allAt(5))
+  test.each([5, 7])('of a snapshot is rejected if it is %i and the member supports 6', (format) => {
+    const cluster = createCluster(allAt(6))
     cluster.m1.put('a')
     expect(offer(cluster, { flags: { format } }).rejection).toBe('unsupported format')
   })
 
   test('keeps an initial member with older code uninitialized until it is upgraded', () => {
-    const maxFormats = allAt(6)
+    const maxFormats = allAt(7)
     const cluster = withLateInitialMember(maxFormats)
     const { m1, m3 } = cluster
-    maxFormats.m3 = 5
+    maxFormats.m3 = 6
     m3.start()
     m1.put('b')
     cluster.run(10_000)
     expect(m3.inspection?.uninitialized ?? true).toBe(true)
-    deploy(m3, maxFormats, 6)
+    deploy(m3, maxFormats, 7)
     m1.put('c')
     cluster.run(10_000)
     m3.put('d')
@@ -179,69 +179,69 @@ describe('the cluster format', () => {
   })
 
   test('stays the same after all members are upgraded, until it is raised', () => {
-    const maxFormats = { ...allAt(6), m2: 5 }
+    const maxFormats = { ...allAt(7), m2: 6 }
     const cluster = createCluster(maxFormats)
     const { m1, m2, m3 } = cluster
     m1.put('a')
     cluster.run(10_000)
-    expect(formats(cluster)).toEqual([5, 5, 5])
-    deploy(m2, maxFormats, 6)
+    expect(formats(cluster)).toEqual([6, 6, 6])
+    deploy(m2, maxFormats, 7)
     m2.put('b')
     cluster.run(20_000)
-    expect(formats(cluster)).toEqual([5, 5, 5])
-    cluster.follower.call(raiseFormat(6))
-    waitForFormat(cluster, 6)
+    expect(formats(cluster)).toEqual([6, 6, 6])
+    cluster.follower.call(raiseFormat(7))
+    waitForFormat(cluster, 7)
     m2.put('c')
     m3.put('d')
     const versions = entryFormats(m1)
-    expect(versions.slice(-2)).toEqual([6, 6])
-    expect(versions.slice(0, 2)).toEqual([5, 5])
-    for (const format of [5, 6]) m1.call(raiseFormat(format))
+    expect(versions.slice(-2)).toEqual([7, 7])
+    expect(versions.slice(0, 2)).toEqual([6, 6])
+    for (const format of [6, 7]) m1.call(raiseFormat(format))
     cluster.run(20_000)
     expect(entryFormats(m1)).toEqual(versions)
   })
 
   test('is not raised by a member that does not support the new one', () => {
-    const cluster = createCluster({ ...allAt(7), m2: 6 })
-    expect(cluster.m2.tryCall(raiseFormat(7))).toMatchObject({
+    const cluster = createCluster({ ...allAt(8), m2: 7 })
+    expect(cluster.m2.tryCall(raiseFormat(8))).toMatchObject({
       reason: 'upgradeIncomplete',
-      message: expect.stringContaining('member m2 supports formats only up to 6'),
+      message: expect.stringContaining('member m2 supports formats only up to 7'),
     })
     cluster.run(5000)
-    expect(formats(cluster)).toEqual([6, 6, 6])
+    expect(formats(cluster)).toEqual([7, 7, 7])
   })
 
   test('stops a member that was rolled back with a clear error, while the others continue', () => {
-    const maxFormats = allAt(6)
+    const maxFormats = allAt(7)
     const cluster = createCluster(maxFormats)
-    waitForFormat(cluster, 6)
+    waitForFormat(cluster, 7)
     const [old, other] = cluster.bothFollowers
-    deploy(old, maxFormats, 5)
+    deploy(old, maxFormats, 6)
     other.put('a')
     cluster.until(() => old.incarnation !== null && old.incarnation.member.rejection !== null)
     const { rejection } = old.incarnation?.member ?? {}
     expect(rejection?.message).toBe(
-      "quorate: this member's data has format 6, but this version supports only up to 5: deploy a newer version",
+      "quorate: this member's data has format 7, but this version supports only up to 6: deploy a newer version",
     )
     expect(rejection?.code).toBe(14)
-    deploy(old, maxFormats, 6)
+    deploy(old, maxFormats, 7)
     old.put('b')
-    expect(formats(cluster)).toEqual([6, 6, 6])
+    expect(formats(cluster)).toEqual([7, 7, 7])
   })
 
   test('stops old code that learns of a newer format from the log', () => {
-    const maxFormats = allAt(5)
+    const maxFormats = allAt(6)
     const cluster = createCluster(maxFormats)
     const [old, other] = cluster.bothFollowers
-    Object.assign(maxFormats, allAt(6))
+    Object.assign(maxFormats, allAt(7))
     cluster.evict()
     // The member advertises the new format, and is partitioned before it learns the result.
     other.put('a')
     old.partition()
     cluster.run(5000)
-    other.call(raiseFormat(6))
-    cluster.until(() => other.engine?.flags.format === 6)
-    deploy(old, maxFormats, 5)
+    other.call(raiseFormat(7))
+    cluster.until(() => other.engine?.flags.format === 7)
+    deploy(old, maxFormats, 6)
     const socket = old.watch({ create_request: { key: btoa('b') } })
     old.heal()
     other.put('b')
@@ -252,26 +252,26 @@ describe('the cluster format', () => {
     other.put('c')
     cluster.run(10_000)
     expect(old.node.incarnationCount).toBe(incarnationCount)
-    deploy(old, maxFormats, 6)
+    deploy(old, maxFormats, 7)
     old.put('d')
-    expect(formats(cluster)).toEqual([6, 6, 6])
+    expect(formats(cluster)).toEqual([7, 7, 7])
   })
 
   test('does not keep leases from expiring if old code was running when the alarms fired', () => {
-    const maxFormats = allAt(6)
-    const cluster = new Cluster({ config: (name) => ({ maxFormat: maxFormats[name] ?? 5 }) })
+    const maxFormats = allAt(7)
+    const cluster = new Cluster({ config: (name) => ({ maxFormat: maxFormats[name] ?? 6 }) })
     clusters.push(cluster)
     cluster.m1.grant(7, 30)
     cluster.sleep()
-    for (const member of cluster.members) deploy(member, maxFormats, 5)
-    cluster.run(60_000)
     for (const member of cluster.members) deploy(member, maxFormats, 6)
+    cluster.run(60_000)
+    for (const member of cluster.members) deploy(member, maxFormats, 7)
     cluster.run(120_000)
     expect(cluster.m1.inspection?.shortLeases).toBe(0)
   })
 
   test('does not keep members awake', () => {
-    const cluster = createCluster({ ...allAt(6), m2: 5 }, { sleepAfterTicks: 10 })
+    const cluster = createCluster({ ...allAt(7), m2: 6 }, { sleepAfterTicks: 10 })
     cluster.m1.put('a')
     cluster.until(() => cluster.members.every((m) => m.engine?.asleep === true), 20_000)
   })
@@ -281,7 +281,7 @@ test.each([
   ['chunks', { format: SNAPSHOT_FORMAT + 1 }],
   ['rows', { format: SNAPSHOT_FORMAT, storeFormat: { version: STORE_FORMAT + 1 } }],
 ])('a snapshot with newer %s is rejected without restarting the receiver', (_, chunk) => {
-  const cluster = createCluster(allAt(5))
+  const cluster = createCluster(allAt(6))
   const { follower } = cluster
   cluster.m1.put('a')
   const { incarnationCount } = follower.node
@@ -310,5 +310,13 @@ test.each([
 test('a log entry from format 4 is still decoded, and has no stamp', () => {
   const put = Uint8Array.of(0x0a, 1, 65)
   const entry = quorate.member.LogEntry.encode({ version: 4, requestId: new Uint8Array(16), put })
-  expect(decodeEntry(entry.finish(), 5)).toMatchObject({ request: { kind: 'put' }, stamp: null })
+  expect(decodeEntry(entry.finish(), 6)).toMatchObject({ request: { kind: 'put' }, stamp: null })
+})
+
+test('a rollback in a log entry from format 5 keeps its meaning', () => {
+  const fields = { requestId: new Uint8Array(16), rollback: Uint8Array.of(0x0a, 1, 65) }
+  const decode = (version: number) =>
+    decodeEntry(quorate.member.LogEntry.encode({ version, ...fields }).finish(), 6)
+  expect(decode(5)).toHaveProperty('request.predatesRollouts', true)
+  expect(decode(6)).not.toHaveProperty('request.predatesRollouts')
 })

@@ -262,7 +262,7 @@ describe('a restore with replace=true', () => {
     const d = deploy({ QUORATE_ROOT_PASSWORD: PASSWORD })
     await d.ok('/clusters/default', {}, ADMIN)
     const file = await backUp(d, withToken(await d.login('root', PASSWORD)))
-    for (const member of d.cluster.members) setStoredFormats(member, { first: 4, current: 4 })
+    for (const member of d.cluster.members) setStoredFormats(member, { first: 5, current: 5 })
     expect(await replace(d, file, '', ADMIN)).toMatchObject({ status: 200 })
     expect(d.cluster.object('default.1/m1').liveEngine.flags.format).toBe(OLDEST_FORMAT)
   })

@@ -83,21 +83,21 @@ test('a deployment can be rolled back until it is finalized, and not afterward',
   expect(await d.errorMessage('/v3/kv/put', { key: b64('k3') })).toContain('deploy a newer version')
 })
 
-test('data in format 4 is rejected with instructions, and left untouched', async () => {
+test('data in format 5 is rejected with instructions, and left untouched', async () => {
   const { d } = oldDeployment()
   const { cluster } = d
   await put(d, 'k1')
   // The lease sets an alarm, which must not change the data either.
   cluster.m1.grant(7, 60)
   cluster.sleep()
-  for (const member of cluster.members) setStoredFormats(member, { first: 4, current: 4 })
+  for (const member of cluster.members) setStoredFormats(member, { first: 5, current: 5 })
   const allRows = () =>
     cluster.members.map(({ disk }) => {
       const tables = [...disk.query("SELECT name FROM sqlite_master WHERE type = 'table'")]
       return tables.map(([name]) => [name, [...disk.query(`SELECT * FROM ${name}`)]])
     })
   const before = allRows()
-  const message = `quorate: this member's data has format 4, but this version needs at least 5. The data is unchanged: deploy release 0.2.0, run "quorate upgrade finalize", and then deploy this version again. If the cluster is already finalized, remove this member and add it again`
+  const message = `quorate: this member's data has format 5, but this version needs at least 6. The data is unchanged: deploy release 0.3.0, run "quorate upgrade finalize", and then deploy this version again. If the cluster is already finalized, remove this member and add it again`
   const key = b64('k1')
   const calls = { '/v3/kv/put': { key }, '/v3/kv/range': { key }, '/upgrade/finalize': {} }
   for (const [path, body] of Object.entries(calls))
@@ -116,7 +116,7 @@ test('a member that alone has older data can be removed and added again', async 
   d.cluster.run(60_000)
   const old = d.cluster.members.at(-1) ?? expect.unreachable()
   const ID = String(old.engine?.identity.id)
-  setStoredFormats(old, { first: 4, current: 4 })
+  setStoredFormats(old, { first: 5, current: 5 })
   await put(d, 'k1', path)
   const { members } = await status(d, path)
   expect((members as Json[]).map((member) => 'error' in member)).toEqual([false, false, true])

@@ -12,7 +12,7 @@ import {
   NETWORK_TOKEN_BURST,
   RESERVATION_TOUCH_MS,
 } from '../../../src/limits.ts'
-import { API_KEY_FORMAT, OLDEST_FORMAT } from '../../../src/version.ts'
+import { OLDEST_FORMAT } from '../../../src/version.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
 import { forgetLocation } from '../../../src/worker/routing/cluster-locations.ts'
 import { pause } from '../../../src/worker/transport/pause.ts'
@@ -57,15 +57,6 @@ async function setUp(options: ClusterOptions = {}) {
     return (await response.text()).includes('"stale":true') ? 'stale' : 'fresh'
   }
   return { d, root, create, revoke, refresh }
-}
-
-async function setUpBeforeFinalizing() {
-  let maxFormat = OLDEST_FORMAT
-  const world = await setUp({ config: () => ({ maxFormat }) })
-  maxFormat = API_KEY_FORMAT
-  world.d.cluster.sleep()
-  world.d.cluster.evict()
-  return world
 }
 
 test('a key is listed without its secret, which no member ever receives', async () => {
@@ -309,7 +300,7 @@ describe('a restore', () => {
     const body = await (await d.fetch('/snapshot', { headers: OWNER })).arrayBuffer()
     await revoke('earlier')
     const later = await create('later')
-    return { ...world, earlier, later, body, restore: (path: string) => restoreTo(d, path, body) }
+    return { ...world, earlier, later, restore: (path: string) => restoreTo(d, path, body) }
   }
 
   async function restoreTo(d: Deployment, path: string, body: BodyInit) {
@@ -334,36 +325,13 @@ describe('a restore', () => {
     expect([await refresh(earlier), await refresh(earlier)]).toEqual(['fresh', 'fresh'])
   })
 
-  test.each([`/clusters/${uniqueName()}/restore`, '/restore?replace=true'])(
-    'to %s does not finalize an upgrade',
-    async (path) => {
-      const { body } = await withBackup()
-      forgetLocation('default', null)
-      const { d } = await setUpBeforeFinalizing()
-      const restore = (path: string) => restoreTo(d, path, body)
-      expect((await restore(path)).message).toContain('run "quorate upgrade finalize" first')
-      await d.ok('/upgrade/finalize', {}, OWNER)
-      expect((await restore(path)).api_keys).toEqual([{ name: 'earlier', user: 'app' }])
-    },
-  )
-
-  test('over a cluster whose data is unreadable has the format that the keys need', async () => {
+  test('over a cluster whose data is unreadable brings back the keys, in the oldest format', async () => {
     const { d, earlier, restore, refresh } = await withBackup()
-    for (const member of d.cluster.members) setStoredFormats(member, { first: 4, current: 4 })
+    for (const member of d.cluster.members) setStoredFormats(member, { first: 5, current: 5 })
     expect(await restore('/restore?replace=true&force=true')).toMatchObject({
       api_keys: [{ name: 'earlier', user: 'app' }],
     })
     expect(await refresh(earlier)).toBe('fresh')
-    expect(d.cluster.object('default.1/m1').liveEngine.flags.format).toBe(API_KEY_FORMAT)
+    expect(d.cluster.object('default.1/m1').liveEngine.flags.format).toBe(OLDEST_FORMAT)
   })
-})
-
-test('before an upgrade is finalized, no key can be created, and root can be reset', async () => {
-  const { d, root, create, refresh } = await setUpBeforeFinalizing()
-  const message = await d.errorMessage('/v3/auth/apikey/create', { name: 'ci', user: 'app' }, root)
-  expect(message).toContain('run "quorate upgrade finalize" first')
-  await d.ok('/reset-root', {}, OWNER)
-  await d.ok('/upgrade/finalize', {}, OWNER)
-  Object.assign(root, withToken(await d.login('root', PASSWORD)))
-  expect(await refresh(await create('ci'))).toBe('fresh')
 })

@@ -7,9 +7,8 @@ import {
   OWN_PASSWORD_INTERVAL_MS,
   USER_LOGIN_BURST,
 } from '../../../src/limits.ts'
-import { OLDEST_FORMAT } from '../../../src/version.ts'
 import { forgetLocation } from '../../../src/worker/routing/cluster-locations.ts'
-import { Cluster, type ClusterOptions } from '../../harness/cluster.ts'
+import { Cluster } from '../../harness/cluster.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { Deployment, REMOTE_ORIGIN, uniqueName, withToken } from '../deployment.ts'
@@ -20,8 +19,8 @@ afterEach(() => forgetLocation('default', null))
 const PASSWORD = 'the root password'
 const CHANGE = '/v3/auth/user/changepw'
 
-async function setUp(options: ClusterOptions = {}) {
-  const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_ORIGIN, new Cluster(options))
+async function setUp() {
+  const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_ORIGIN, new Cluster())
   onTestFinished(() => d.cluster.dispose())
   await d.ok('/clusters/default', {}, withToken(`Basic ${b64(`root:${PASSWORD}`)}`))
   const root = withToken(await d.login('root', PASSWORD))
@@ -64,10 +63,4 @@ test('a user cannot keep changing the auth revision, which would lock out others
   expect(await again()).toBe('tooManyPasswordChanges')
   d.cluster.run(OWN_PASSWORD_INTERVAL_MS)
   expect(await again()).toBe('ok')
-})
-
-test('waits for the upgrade to be finalized', async () => {
-  const { change, logIn } = await setUp({ config: () => ({ maxFormat: OLDEST_FORMAT }) })
-  expect(await change('old', { password: 'new' })).toBe('upgradeNotFinalized')
-  expect(await logIn('old')).toBe('ok')
 })

@@ -12,11 +12,10 @@ import {
 } from '../../../src/limits.ts'
 import { internalWrite, type PendingWrite } from '../../../src/member/proposal/pending-writes.ts'
 import { decodeWrite } from '../../../src/member/storage/log-entry.ts'
-import { Cluster } from '../../harness/cluster.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { del, put } from '../../harness/requests.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
-import { authDeployment, Deployment, type Json, LOCAL_ORIGIN, withToken } from '../deployment.ts'
+import { authDeployment, Deployment, type Json, withToken } from '../deployment.ts'
 
 useJumpingClock()
 
@@ -260,11 +259,6 @@ describe('the cluster decides', () => {
     await q.serve('OK')
     expect((await q.rollout()).reason).toMatch(/^The schema no longer accepts the change: /)
     expect(await q.reason('rollout/start', SALE)).toBe('invalidValue')
-  })
-
-  test('a rollout needs a finalized upgrade', async () => {
-    const d = new Deployment({}, LOCAL_ORIGIN, new Cluster({ config: { maxFormat: 5 } }))
-    expect(await clientOf(d).reason('rollout/start', SALE)).toBe('upgradeNotFinalized')
   })
 })
 

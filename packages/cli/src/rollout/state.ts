@@ -41,7 +41,7 @@ export function getRollout(
 /** Like `getRollout`, but a server that has no rollouts, such as an older one, reports none. */
 export function readStatus(client: Client, prefix: string): Promise<GetRolloutResponse> {
   return getRollout(client, prefix).catch((error) => {
-    if (isUnsupported(error) || hasReason(error, 'upgradeNotFinalized')) return { rejections: [] }
+    if (isUnsupported(error)) return { rejections: [] }
     throw error
   })
 }

@@ -7,9 +7,6 @@ import { hasReason } from '../reason.ts'
 const CONFLICT =
   'Nothing was saved, because someone else has changed one of these values. Your edits are kept: go back to the form to choose.'
 
-const NOT_FINALIZED =
-  'Rollouts are not available until an administrator has finalized the upgrade of this cluster. You can still apply the change now.'
-
 export interface FieldChange {
   readonly name: string
   /** The new JSON, or null to delete the key. */
@@ -51,6 +48,6 @@ export async function rollOutFields(
     await client.call(StartRollout, { ...options, prefix, changes, guarded: true })
   } catch (error) {
     if (hasReason(error, 'rolloutConflict')) throw new Error(CONFLICT)
-    throw hasReason(error, 'upgradeNotFinalized') ? new Error(NOT_FINALIZED) : error
+    throw error
   }
 }
