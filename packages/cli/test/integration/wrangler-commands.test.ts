@@ -21,7 +21,6 @@ const FOR_THE_FOLDER: Readonly<Record<string, readonly string[]>> = {
   'docs/getting-started/workers.md': ['deploy', 'secret put SECRET'],
   'docs/guides/deploying.md': ['deploy', 'secret put SECRET'],
   'docs/guides/environments.md': ['deploy'],
-  'docs/guides/upgrading.md': ['deploy'],
   'docs/reference/cli.md': ['deploy --env staging'],
   'examples/embedded/README.md': ['deploy'],
   'packages/cli/src/commands/config.ts': ['deploy --env staging'],
