@@ -4,17 +4,15 @@
  * than the busiest account. The busiest one gets nothing until the debt is repaid, so competing
  * accounts converge to equal rates.
  */
+import { TokenBucket } from './token-bucket.ts'
 
 /** The interval at which each account's count of recent tokens is halved, in milliseconds. */
 const HALF_LIFE_MS = 5000
 
 export class FairRateLimit {
   readonly #clock: { now(): number }
-  readonly #perSecond: number
+  readonly #bucket: TokenBucket
   readonly #maxDebt: () => number
-  /** Negative if tokens were borrowed. */
-  #tokens: number
-  #refilledAt: number
   /** Each account's recent tokens, and the highest of these counts. */
   readonly #recent = new Map<string, number>()
   #busiest = 0
@@ -23,10 +21,8 @@ export class FairRateLimit {
   /** `maxDebt` returns how many tokens may be borrowed in total. */
   constructor(clock: { now(): number }, perSecond: number, maxDebt = () => perSecond) {
     this.#clock = clock
-    this.#perSecond = perSecond
+    this.#bucket = new TokenBucket(perSecond, perSecond, clock.now())
     this.#maxDebt = maxDebt
-    this.#tokens = perSecond
-    this.#refilledAt = clock.now()
     this.#halvedAt = clock.now()
   }
 
@@ -35,7 +31,7 @@ export class FairRateLimit {
     this.#refill()
     const recent = this.#recent.get(accountName) ?? 0
     const credit = recent < this.#busiest ? 1 - recent / this.#busiest : 0
-    if (this.#tokens - 1 < -this.#maxDebt() * Math.max(credit, minCredit)) return false
+    if (this.#bucket.tokens - 1 < -this.#maxDebt() * Math.max(credit, minCredit)) return false
     this.take(accountName)
     return true
   }
@@ -43,7 +39,7 @@ export class FairRateLimit {
   /** Takes tokens even if there are none. */
   take(accountName: string, tokens = 1): void {
     this.#refill()
-    this.#tokens = Math.max(-this.#maxDebt(), this.#tokens - tokens)
+    this.#bucket.take(tokens, this.#maxDebt())
     const recent = (this.#recent.get(accountName) ?? 0) + tokens
     this.#recent.set(accountName, recent)
     this.#busiest = Math.max(this.#busiest, recent)
@@ -51,9 +47,7 @@ export class FairRateLimit {
 
   #refill(): void {
     const now = this.#clock.now()
-    const seconds = Math.max(0, now - this.#refilledAt) / 1000
-    this.#tokens = Math.min(this.#perSecond, this.#tokens + seconds * this.#perSecond)
-    this.#refilledAt = now
+    this.#bucket.refill(now)
     const halvings = Math.floor(Math.abs(now - this.#halvedAt) / HALF_LIFE_MS)
     if (halvings === 0) return
     this.#halvedAt = now

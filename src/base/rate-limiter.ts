@@ -12,14 +12,13 @@ import {
   SITE_RATE_FACTOR,
 } from '../limits.ts'
 import { prefixesOf, siteOf } from './network.ts'
+import { TokenBucket } from './token-bucket.ts'
 
-interface Bucket {
-  tokens: number
-  updatedAt: number
+class Bucket extends TokenBucket {
   /** The number of attempts whose result is not known yet. */
-  pending: number
+  pending = 0
   /** When the most recent pending attempt started. */
-  pendingAt: number
+  pendingAt = 0
 }
 
 /**
@@ -49,8 +48,7 @@ export class RateLimiter {
    */
   take(name: string, now: number, isPending = false): boolean {
     const bucket = this.#refilled(name, now)
-    if (bucket.tokens < 1) return false
-    bucket.tokens--
+    if (!bucket.tryTake()) return false
     if (isPending) {
       bucket.pending = pendingIn(bucket, now) + 1
       bucket.pendingAt = now
@@ -61,7 +59,7 @@ export class RateLimiter {
   /** Reports whether the bucket is empty but a pending attempt may still be refunded. */
   isBusy(name: string, now: number): boolean {
     const bucket = this.#buckets.get(name)
-    return bucket !== undefined && this.#tokensIn(bucket, now) < 1 && pendingIn(bucket, now) > 0
+    return bucket !== undefined && bucket.tokensAt(now) < 1 && pendingIn(bucket, now) > 0
   }
 
   /** Returns the tokens in a bucket, which are negative if it is in debt. */
@@ -71,7 +69,7 @@ export class RateLimiter {
 
   /** Takes one token even if there is none. */
   charge(name: string, now: number): void {
-    this.#refilled(name, now).tokens--
+    this.#refilled(name, now).take(1)
   }
 
   /** Marks a pending attempt as failed. Its token stays spent. */
@@ -84,19 +82,12 @@ export class RateLimiter {
   refund(name: string): void {
     const bucket = this.#buckets.get(name)
     if (bucket === undefined) return
-    bucket.tokens = Math.min(this.burst, bucket.tokens + 1)
+    bucket.refund(1)
     bucket.pending = Math.max(0, bucket.pending - 1)
   }
 
   #refilled(name: string, now: number): Bucket {
-    const bucket = this.#buckets.get(name) ?? this.#add(name, now)
-    bucket.tokens = this.#tokensIn(bucket, now)
-    bucket.updatedAt = now
-    return bucket
-  }
-
-  #tokensIn({ tokens, updatedAt }: Bucket, now: number): number {
-    return Math.min(this.burst, tokens + (Math.max(0, now - updatedAt) / 1000) * this.#perSecond)
+    return (this.#buckets.get(name) ?? this.#add(name, now)).refill(now)
   }
 
   #add(name: string, now: number): Bucket {
@@ -106,7 +97,7 @@ export class RateLimiter {
     ) {
       this.#evict(now)
     }
-    const bucket = { tokens: this.burst, updatedAt: now, pending: 0, pendingAt: now }
+    const bucket = new Bucket(this.burst, this.#perSecond, now)
     this.#buckets.set(name, bucket)
     this.#chars += name.length
     return bucket
@@ -120,7 +111,7 @@ export class RateLimiter {
     let fullest = ''
     let maxTokens = Number.NEGATIVE_INFINITY
     for (const [name, bucket] of this.#buckets) {
-      const tokens = this.#tokensIn(bucket, now)
+      const tokens = bucket.tokensAt(now)
       if (tokens <= maxTokens) continue
       fullest = name
       maxTokens = tokens

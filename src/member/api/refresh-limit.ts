@@ -6,6 +6,7 @@
  * at a fixed rate, however many there are. Other readers wait only briefly.
  */
 import { FairRateLimit } from '../../base/fair-rate-limit.ts'
+import { TokenBucket } from '../../base/token-bucket.ts'
 import { Errors, type EtcdError } from '../../errors/index.ts'
 import { MAX_REFRESH_DELAY_MS, MAX_REFRESHES_PER_SECOND, RETRY_AFTER_MS } from '../../limits.ts'
 
@@ -25,11 +26,9 @@ const MAX_DEBT_SHARE = 1 / 10
 const SWEEP_MS = 5000
 
 /** A token bucket that holds one second's worth of tokens. Times are in milliseconds. */
-interface Usage {
-  tokens: number
-  refilledAt: number
+class Usage extends TokenBucket {
   /** The latest time at which a shed reader was told to return. */
-  lastSlot: number
+  lastSlot = 0
 }
 
 export class RefreshLimit {
@@ -49,11 +48,9 @@ export class RefreshLimit {
   admit(accountName: string): EtcdError | null {
     const now = this.#clock.now()
     const usage = this.#usage(accountName, now)
-    if (usage.tokens >= 1) {
-      usage.tokens--
+    if (usage.tryTake())
       return this.#total.tryTake(accountName) ? null : Errors.refreshShed(RETRY_AFTER_MS)
-    }
-    usage.tokens = Math.max(-MAX_DEBT_SHARE * this.#perSecond, usage.tokens - SHED_TOKENS)
+    usage.take(SHED_TOKENS, MAX_DEBT_SHARE * this.#perSecond)
     const slot =
       Math.max(usage.lastSlot, now + RETRY_AFTER_MS) + 1000 / (RETURN_SHARE * this.#perSecond)
     usage.lastSlot = Math.min(slot, now + MAX_REFRESH_DELAY_MS)
@@ -63,16 +60,9 @@ export class RefreshLimit {
   #usage(accountName: string, now: number): Usage {
     if (Math.abs(now - this.#sweptAt) >= SWEEP_MS) this.#sweep(now)
     const perSecond = this.#perSecond
-    const usage = this.#accounts.get(accountName) ?? {
-      tokens: perSecond,
-      refilledAt: now,
-      lastSlot: 0,
-    }
-    const seconds = Math.max(0, now - usage.refilledAt) / 1000
-    usage.tokens = Math.min(perSecond, usage.tokens + seconds * perSecond)
-    usage.refilledAt = now
+    const usage = this.#accounts.get(accountName) ?? new Usage(perSecond, perSecond, now)
     this.#accounts.set(accountName, usage)
-    return usage
+    return usage.refill(now)
   }
 
   /** Forgets the idle accounts. Their slots have gone unused, so their readers have stopped. */

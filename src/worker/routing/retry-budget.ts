@@ -5,18 +5,16 @@
  * Unlike in gRPC's retry throttling, an empty bucket stops retries only after a grace period. A
  * deploy fails any number of concurrent calls at once, and all of them must be able to retry.
  */
+import { TokenBucket } from '../../base/token-bucket.ts'
 import { RETRY_BUDGET, RETRY_GRACE_MS, RETRY_REFILL } from '../../limits.ts'
 import { remember } from './remember.ts'
 
 /** A bucket is full again if no call has needed a retry for this many milliseconds. */
 const FORGET_MS = 10_000
 
-interface Bucket {
-  tokens: number
+class Bucket extends TokenBucket {
   /** When a retry first found no token, or null if that has not happened since it was full. */
-  emptySince: number | null
-  /** When a call last needed a retry. Both times are in milliseconds since the epoch. */
-  usedAt: number
+  emptySince: number | null = null
 }
 
 /** The buckets that are not full, by cluster key. */
@@ -26,15 +24,11 @@ const buckets = new Map<string, Bucket>()
 export function tryRetry(clusterKey: string): boolean {
   const now = Date.now()
   let bucket = buckets.get(clusterKey)
-  if (bucket === undefined || Math.abs(now - bucket.usedAt) > FORGET_MS) {
-    bucket = { tokens: RETRY_BUDGET, emptySince: null, usedAt: now }
+  if (bucket === undefined || Math.abs(now - bucket.refilledAt) > FORGET_MS) {
+    bucket = new Bucket(RETRY_BUDGET, 0, now)
     remember(buckets, clusterKey, bucket)
   }
-  bucket.usedAt = now
-  if (bucket.tokens >= 1) {
-    bucket.tokens--
-    return true
-  }
+  if (bucket.refill(now).tryTake()) return true
   bucket.emptySince ??= now
   return now - bucket.emptySince < RETRY_GRACE_MS
 }
@@ -43,6 +37,6 @@ export function tryRetry(clusterKey: string): boolean {
 export function refillRetries(clusterKey: string): void {
   const bucket = buckets.get(clusterKey)
   if (bucket === undefined) return
-  bucket.tokens += RETRY_REFILL
+  bucket.refund(RETRY_REFILL)
   if (bucket.tokens >= RETRY_BUDGET) buckets.delete(clusterKey)
 }
