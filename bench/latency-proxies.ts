@@ -3,7 +3,7 @@
  * according to which peer is connected.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net'
-import { onExit } from './cleanup.ts'
+import { onExit } from '../test/harness/cleanup.ts'
 
 /** An etcd member sends its ID in the first request on each peer connection. */
 const SENDER_HEADER = /^x-server-from: ([\da-f]+)\r$/im

@@ -1,6 +1,6 @@
 /** `npm run bench`: compares Quorate with its alternatives on this machine, in a single run. */
 import { availableParallelism, cpus, tmpdir } from 'node:os'
-import { cleanUpOnSignals, isShuttingDown, runCleanups } from './cleanup.ts'
+import { cleanUpOnSignals, isShuttingDown, runCleanups } from '../test/harness/cleanup.ts'
 import { HELP, OptionError, type Options, parseOptions } from './options.ts'
 import { attacks } from './parts/attacks.ts'
 import { config, configModel } from './parts/config/index.ts'

@@ -14,6 +14,7 @@ import {
   packageImportViolation,
   parseImports,
   parseLayerTable,
+  testImportViolation,
 } from './layers.ts'
 
 const problems: string[] = []
@@ -31,6 +32,11 @@ for (const [file, source] of sources) {
   for (const cast of isPackage ? [] : brandCasts(file, source, brands))
     problems.push(`${file} casts ${cast}: use the constructor in src/types.ts instead`)
 }
+for (const file of globSync('{,packages/*/}{test,scripts}/**/*.{ts,tsx}').sort())
+  for (const target of parseImports(readFileSync(file, 'utf8'))) {
+    const violation = testImportViolation(file, target)
+    if (violation !== undefined) problems.push(`${file} imports ${target}: ${violation}`)
+  }
 for (const cycle of importCycles(sources)) problems.push(`import cycle: ${cycle.join(' -> ')}`)
 const tables = {
   'docs/internals/architecture.md': expectedLayerTable(),

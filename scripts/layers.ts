@@ -1,5 +1,5 @@
 /**
- * Import rules for src/ and packages/. Imports may only point to a lower layer, both between the
+ * Import rules for the repository. Imports may only point to a lower layer, both between the
  * top-level folders of src/ and between the modules inside each one. `npm test -- layers` enforces the
  * rules and checks that the tables in docs/internals/architecture.md and packages/README.md match.
  */
@@ -193,6 +193,13 @@ export function packageImportViolation(file: string, target: string): string | u
   return path.startsWith(packageDir) || SHARED.includes(path)
     ? undefined
     : 'a package may only import its own files and those in SHARED by path. Use a package name'
+}
+
+/** Returns the rule that an import in a test or a script breaks, or undefined if it is allowed. */
+export function testImportViolation(file: string, target: string): string | undefined {
+  return target.startsWith('.') && join(dirname(file), target).startsWith('bench/')
+    ? 'only benchmarks may import from bench/. Move shared code to test/'
+    : undefined
 }
 
 function clientViolation(from: string, to: string): string | undefined {

@@ -2,16 +2,18 @@
  * Measures how long a large range delete blocks other writes, compared with etcd. Each member runs
  * in its own process.
  */
+
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { findEtcd } from '../../test/etcd/find.ts'
+import { cpuSeconds } from '../../test/harness/process-stats.ts'
 import { call } from '../http.ts'
 import type { Options } from '../options.ts'
-import { cpuSeconds } from '../processes.ts'
 import { type BenchmarkResult, number, spreadText } from '../report.ts'
 import { key, value } from '../requests.ts'
 import { ratios, spread } from '../stats.ts'
 import { awaitLeader, findLeaderPort, startCluster } from '../targets/cluster.ts'
-import { findEtcd, startEtcd } from '../targets/etcd.ts'
+import { startEtcd } from '../targets/etcd.ts'
 import type { Target } from '../targets/target.ts'
 import { fill } from './size.ts'
 

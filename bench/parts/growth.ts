@@ -2,20 +2,22 @@
  * Measures operations whose cost grows with the data: how long each takes with many keys, compared
  * with etcd, and how much it delays concurrent calls.
  */
+
 import { createReadStream, createWriteStream } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { temporaryDir } from '../cleanup.ts'
+import { findEtcd } from '../../test/etcd/find.ts'
+import { temporaryDir } from '../../test/harness/cleanup.ts'
+import { cpuSeconds, residentMiB } from '../../test/harness/process-stats.ts'
 import { call } from '../http.ts'
 import type { Options } from '../options.ts'
-import { cpuSeconds, residentMiB } from '../processes.ts'
 import { type BenchmarkResult, number, type Table, type Verdict } from '../report.ts'
 import { key, value } from '../requests.ts'
 import { quantile } from '../stats.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
-import { etcdToolPath, findEtcd, run, startEtcd } from '../targets/etcd.ts'
+import { etcdToolPath, run, startEtcd } from '../targets/etcd.ts'
 import type { Target } from '../targets/target.ts'
 import { fill } from './size.ts'
 

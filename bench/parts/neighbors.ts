@@ -2,17 +2,19 @@
  * Measures the latency of small calls while other clients send heavy ones, compared with etcd. It
  * also reports the rate of the heavy calls, which would drop if they were starved.
  */
+
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { findEtcd } from '../../test/etcd/find.ts'
+import { cpuSeconds } from '../../test/harness/process-stats.ts'
 import { Connection, call, type HttpResponse, post } from '../http.ts'
 import { expect, runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
-import { cpuSeconds } from '../processes.ts'
 import { type BenchmarkResult, count, number, type Table, type Verdict } from '../report.ts'
 import { key, value } from '../requests.ts'
 import { quantile } from '../stats.ts'
 import { awaitLeader, findLeaderPort, startCluster } from '../targets/cluster.ts'
-import { findEtcd, startEtcd } from '../targets/etcd.ts'
+import { startEtcd } from '../targets/etcd.ts'
 import type { Target } from '../targets/target.ts'
 import { until, Watcher } from '../watcher.ts'
 import { fill } from './size.ts'

@@ -3,17 +3,19 @@
  * The same run measures etcd, and the route's floor: a server on the same runtime that does no work.
  * With `--long`, it also runs `etcdctl check perf`.
  */
+
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from '../../test/etcd/build.ts'
+import { findEtcd } from '../../test/etcd/find.ts'
+import { cpuSeconds } from '../../test/harness/process-stats.ts'
 import { type LoadResult, runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
-import { cpuSeconds } from '../processes.ts'
 import { type BenchmarkResult, number, spreadText, type Table, type Verdict } from '../report.ts'
 import { gets, putsOfEach } from '../requests.ts'
 import { ratios, spread } from '../stats.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
-import { etcdToolPath, findEtcd, run, startEtcd } from '../targets/etcd.ts'
+import { etcdToolPath, run, startEtcd } from '../targets/etcd.ts'
 import type { Target } from '../targets/target.ts'
 import { startTrivial } from '../targets/trivial.ts'
 

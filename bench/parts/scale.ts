@@ -2,18 +2,20 @@
  * Measures the time, CPU time and memory that each operation needs on one member with a very large
  * number of keys, first on Quorate and then on etcd.
  */
+
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { temporaryDir } from '../cleanup.ts'
+import { findEtcd } from '../../test/etcd/find.ts'
+import { temporaryDir } from '../../test/harness/cleanup.ts'
+import { cpuSeconds, residentMiB } from '../../test/harness/process-stats.ts'
 import { Connection, call, get, post, sendOnce } from '../http.ts'
 import type { Options } from '../options.ts'
-import { cpuSeconds, residentMiB } from '../processes.ts'
 import { type BenchmarkResult, count, number, type Table } from '../report.ts'
 import { gets, key } from '../requests.ts'
 import { quantile } from '../stats.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
-import { etcdToolPath, findEtcd, run, startEtcd } from '../targets/etcd.ts'
+import { etcdToolPath, run, startEtcd } from '../targets/etcd.ts'
 import type { Target } from '../targets/target.ts'
 import { download, upload } from './growth.ts'
 import { fill } from './size.ts'

@@ -1,9 +1,9 @@
 /** Measures what published schemas add to the CPU time of a put, in alternating rounds. */
 import { SCHEMA_KEY_PREFIX } from '../../src/schema/index.ts'
+import { cpuSeconds } from '../../test/harness/process-stats.ts'
 import { call, post } from '../http.ts'
 import { expect, runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
-import { cpuSeconds } from '../processes.ts'
 import { type BenchmarkResult, number, spreadText } from '../report.ts'
 import { ratios, spread } from '../stats.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'

@@ -1,9 +1,9 @@
 /** Measures how memory, restart time and read latency change with the number of keys. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { hasProc, residentMiB } from '../../test/harness/process-stats.ts'
 import { Connection, call, type HttpResponse, post, sendOnce } from '../http.ts'
 import { runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
-import { hasProc, residentMiB } from '../processes.ts'
 import { type BenchmarkResult, number, spreadText, type Table, type Verdict } from '../report.ts'
 import { gets, key, keyBytes, puts, value } from '../requests.ts'
 import { quantile, ratios, spread } from '../stats.ts'

@@ -1,13 +1,15 @@
 /** Measures watch event throughput and delivery latency, relative to etcd. */
+
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { findEtcd } from '../../test/etcd/find.ts'
+import { cpuSeconds } from '../../test/harness/process-stats.ts'
 import { Connection, call, post } from '../http.ts'
 import type { Options } from '../options.ts'
-import { cpuSeconds } from '../processes.ts'
 import { type BenchmarkResult, number, spreadText, type Table, type Verdict } from '../report.ts'
 import { quantile, ratios, spread } from '../stats.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
-import { findEtcd, startEtcd } from '../targets/etcd.ts'
+import { startEtcd } from '../targets/etcd.ts'
 import type { Target } from '../targets/target.ts'
 import { until, Watcher } from '../watcher.ts'
 

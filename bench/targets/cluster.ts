@@ -7,9 +7,9 @@ import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { onExit, temporaryDir } from '../cleanup.ts'
+import { onExit, temporaryDir } from '../../test/harness/cleanup.ts'
+import { descendants } from '../../test/harness/process-stats.ts'
 import { call } from '../http.ts'
-import { descendants } from '../processes.ts'
 import type { Target } from './target.ts'
 
 export interface Cluster extends Target {

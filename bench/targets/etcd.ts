@@ -1,15 +1,14 @@
 /** Runs a three-member etcd on loopback, using the binary that the user provides. */
-import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process'
-import { existsSync, statSync } from 'node:fs'
+import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { onExit, temporaryDir } from '../cleanup.ts'
+import { onExit, temporaryDir } from '../../test/harness/cleanup.ts'
+import { descendants } from '../../test/harness/process-stats.ts'
 import { call } from '../http.ts'
 import { type LatencyProxies, startLatencyProxies } from '../latency-proxies.ts'
-import { descendants } from '../processes.ts'
 import type { Target } from './target.ts'
 
 const START_MS = 30_000
@@ -17,21 +16,6 @@ const MEMBERS = 3
 
 /** Runs a command to completion. Rejects with its output if it fails. */
 export const run = promisify(execFile)
-
-/**
- * Returns the path and version of the etcd binary, or null if ETCD is not set. ETCD may name the
- * binary or its directory.
- */
-export function findEtcd(): { readonly binary: string; readonly version: string } | null {
-  const path = process.env.ETCD
-  if (path === undefined || path === '') return null
-  const binary = existsSync(path) && statSync(path).isDirectory() ? join(path, 'etcd') : path
-  const version = /etcd Version: (\S+)/.exec(
-    spawnSync(binary, ['--version'], { encoding: 'utf8' }).stdout ?? '',
-  )?.[1]
-  if (version === undefined) throw new Error(`ETCD=${path}: no working etcd binary found`)
-  return { binary, version }
-}
 
 /** Returns the path of etcdctl or etcdutl, which must be in the same directory as etcd. */
 export function etcdToolPath(binary: string, name: 'etcdctl' | 'etcdutl'): string {

@@ -8,7 +8,7 @@ import http2 from 'node:http2'
 import type net from 'node:net'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { onExit } from '../cleanup.ts'
+import { onExit } from '../../test/harness/cleanup.ts'
 import type { Target } from './target.ts'
 
 /** It passes the checks for both puts and gets. */

@@ -19,7 +19,7 @@ import {
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { cleanUpOnSignals, runCleanups, temporaryDir } from '../../bench/cleanup.ts'
+import { cleanUpOnSignals, runCleanups, temporaryDir } from '../harness/cleanup.ts'
 import { kill, root } from '../harness/processes.ts'
 import { APPS, type App, COMMON_PACKAGES, type Control, INSTALL, PROBE } from './apps.ts'
 import { eventually, guideSection, Project } from './project.ts'

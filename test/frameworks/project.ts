@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { delimiter, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { onExit } from '../../bench/cleanup.ts'
+import { onExit } from '../harness/cleanup.ts'
 import { kill, root } from '../harness/processes.ts'
 
 const WAIT_MS = 240_000

@@ -5,10 +5,11 @@
  * steps on etcd and compare CPU time. The last line of output is "N passed, N failed". See
  * docs/guides/kubernetes.md.
  */
+
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { cleanUpOnSignals, isShuttingDown, runCleanups } from '../../bench/cleanup.ts'
-import { findEtcd } from '../../bench/targets/etcd.ts'
+import { findEtcd } from '../etcd/find.ts'
+import { cleanUpOnSignals, isShuttingDown, runCleanups } from '../harness/cleanup.ts'
 import { SERVER } from '../harness/processes.ts'
 import { type ControlPlane, createControlPlane } from './control-plane.ts'
 import { findPrograms, type Programs } from './programs.ts'

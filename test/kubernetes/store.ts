@@ -1,7 +1,7 @@
 /** Three members of Quorate or etcd, started with the flags in kubeadm's etcd manifest. */
 import { join } from 'node:path'
-import { cpuSeconds, descendants } from '../../bench/processes.ts'
 import { freePorts } from '../harness/ports.ts'
+import { cpuSeconds, descendants } from '../harness/process-stats.ts'
 import { kill, type StartedProcess } from '../harness/processes.ts'
 import { HttpsClient } from './https.ts'
 import type { Configuration } from './kubeadm.ts'

@@ -2,7 +2,7 @@
 import { appendFileSync, mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { isShuttingDown, onExit } from '../../bench/cleanup.ts'
+import { isShuttingDown, onExit } from '../harness/cleanup.ts'
 import { launch, type StartedProcess, temporaryDir } from '../harness/processes.ts'
 import { until } from './until.ts'
 

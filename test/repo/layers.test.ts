@@ -10,6 +10,7 @@ import {
   packageImportViolation,
   parseImports,
   parseLayerTable,
+  testImportViolation,
 } from '../../scripts/layers.ts'
 
 test.each([
@@ -149,6 +150,12 @@ test('the server package may import src/, but other packages only by name', () =
   const file = 'packages/server/src/index.ts'
   expect(packageImportViolation(file, '../../../src/version.ts')).toBe(undefined)
   expect(packageImportViolation(file, '../../grpc/src/index.ts')).toEqual(expect.any(String))
+})
+
+test('tests may not import from the benchmarks', () => {
+  const file = 'packages/client/test/fleet.test.ts'
+  expect(testImportViolation(file, '../../../test/harness/fleet.ts')).toBe(undefined)
+  expect(testImportViolation(file, '../../../bench/stats.ts')).toContain('only benchmarks')
 })
 
 const BRANDS = declaredBrands(readFileSync('src/types.ts', 'utf8'))

@@ -2,9 +2,9 @@
  * Measures cached reads, settled writes and read replicas from an application Worker, in strict mode
  * with emulated distances. A single Durable Object and etcd run with the same delays.
  */
+import { findEtcd } from '../../../test/etcd/find.ts'
 import type { Options } from '../../options.ts'
 import type { BenchmarkResult } from '../../report.ts'
-import { findEtcd } from '../../targets/etcd.ts'
 import type { Target } from '../../targets/target.ts'
 import { startDistantEtcd } from '../distance/subjects.ts'
 import { REPLICAS, startApp, VOTERS } from './app.ts'

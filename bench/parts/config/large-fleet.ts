@@ -1,7 +1,7 @@
-/** Reports the load of a large fleet of readers, from the simulation in fleet.ts. */
+/** Reports the load of a large fleet of readers, from the simulation in test/sim/fleet.ts. */
 import { MAX_REFRESHES_PER_SECOND } from '../../../src/limits.ts'
+import { simulateFleet, unevenSizes } from '../../../test/sim/fleet.ts'
 import { type BenchmarkResult, count, number } from '../../report.ts'
-import { simulateFleet, unevenSizes } from './fleet.ts'
 
 const ISOLATES = 100_000
 const DATA_CENTERS = 300

@@ -1,6 +1,6 @@
 /** The latency of reads, plain writes and settled writes from each region. */
 import { CLOCK_LAG_MS, DEFAULT_CACHE_LIFETIME_MS } from '../../../src/limits.ts'
-import { cpuSeconds } from '../../processes.ts'
+import { cpuSeconds } from '../../../test/harness/process-stats.ts'
 import { type BenchmarkResult, number } from '../../report.ts'
 import { clientTripMs, type Subject } from '../distance/subjects.ts'
 import { timed } from '../distance/workloads.ts'

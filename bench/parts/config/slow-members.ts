@@ -1,6 +1,7 @@
 /** Whether readers stay fresh while members are slow, and how soon they are again after an outage. */
+
+import { unevenSizes } from '../../../test/sim/fleet.ts'
 import { atMost, type BenchmarkResult, count, number } from '../../report.ts'
-import { unevenSizes } from './fleet.ts'
 import { Deployment, QUIET_MS, type Read, type Reader } from './platform/deployment.ts'
 import { ROUND_TRIPS, SITES } from './platform/geography.ts'
 import type { Platform } from './platform/platform.ts'

@@ -2,11 +2,12 @@
  * Measures the latency of calls from each region of a multi-region cluster, alone and under load.
  * Delays between members follow the distances between their regions.
  */
+
 import { writeFileSync } from 'node:fs'
+import { findEtcd } from '../../../test/etcd/find.ts'
 import type { Options } from '../../options.ts'
 import { type BenchmarkResult, number, type Table, type Verdict } from '../../report.ts'
 import { quantile } from '../../stats.ts'
-import { findEtcd } from '../../targets/etcd.ts'
 import { drawChart } from './chart.ts'
 import {
   clientTripMs,

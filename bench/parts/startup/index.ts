@@ -5,7 +5,7 @@
 import { cpSync, readdirSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { temporaryDir } from '../../cleanup.ts'
+import { temporaryDir } from '../../../test/harness/cleanup.ts'
 import type { Options } from '../../options.ts'
 import { type BenchmarkResult, count, number, spreadText } from '../../report.ts'
 import { ratios, spread } from '../../stats.ts'

@@ -9,8 +9,8 @@ import type { Readable } from 'node:stream'
 import { compatibility } from '../../../packages/server/src/runtime/bundle.ts'
 import { encode } from '../../../src/etcd/codec.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
-import { onExit, temporaryDir } from '../../cleanup.ts'
-import { threadCpuMs } from '../../processes.ts'
+import { onExit, temporaryDir } from '../../../test/harness/cleanup.ts'
+import { threadCpuMs } from '../../../test/harness/process-stats.ts'
 
 const WORKERD: string = createRequire(import.meta.url)('workerd').default
 /** The first isolate runs the members. Each of the others is an edge, as in a deployment. */

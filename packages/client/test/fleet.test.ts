@@ -1,8 +1,8 @@
 /** A fleet of cached readers, on virtual time. Each data center stands for a hundred. */
 // @module-tag slow
 import { expect, test } from 'vitest'
-import { simulateFleet } from '../../../bench/parts/config/fleet.ts'
 import { MAX_REFRESHES_PER_SECOND } from '../../../src/limits.ts'
+import { simulateFleet } from '../../../test/sim/fleet.ts'
 
 test('100,000 isolates in 300 uneven data centers share their refreshes', async () => {
   const fleet = { sizes: [850, 130, 20], scale: 100, readsPerSecond: 1, capacity: 500 }

@@ -6,11 +6,11 @@
 import { createRequire } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import { buildSync } from 'esbuild'
-import type * as quorate from '../../../packages/client/src/index.ts'
-import { DEFAULT_CACHE_LIFETIME_MS } from '../../../src/limits.ts'
-import { RefreshLimit } from '../../../src/member/api/refresh-limit.ts'
-import { Loop, type ScheduledEvent } from '../../../test/harness/loop.ts'
-import { Prng } from '../../../test/harness/prng.ts'
+import type * as quorate from '../../packages/client/src/index.ts'
+import { DEFAULT_CACHE_LIFETIME_MS } from '../../src/limits.ts'
+import { RefreshLimit } from '../../src/member/api/refresh-limit.ts'
+import { Loop, type ScheduledEvent } from '../harness/loop.ts'
+import { Prng } from '../harness/prng.ts'
 
 export interface FleetOptions {
   /** The number of isolates in each simulated data center. */
@@ -87,7 +87,7 @@ export class Reply {
 
 /** Returns a function that evaluates a new instance of a module in packages/, with these globals. */
 export function moduleLoader<Exports>(path: string): (globals: object) => Exports {
-  const entry = fileURLToPath(new URL(`../../../packages/${path}`, import.meta.url))
+  const entry = fileURLToPath(new URL(`../../packages/${path}`, import.meta.url))
   const options = { bundle: true, write: false, platform: 'node', target: 'es2024' } as const
   const source = { conditions: ['@quorate/source'], define: { 'import.meta.url': '__filename' } }
   const code = buildSync({ entryPoints: [entry], ...source, ...options }).outputFiles[0]?.text

@@ -1,4 +1,4 @@
-/** Cleans up the benchmark's processes and files on exit, even after a failure or a signal. */
+/** Cleans up a script's processes and files on exit, even after a failure or a signal. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -25,8 +25,8 @@ export function temporaryDir(name: string): {
   readonly path: string
   readonly remove: () => Promise<void>
 } {
-  if (shuttingDown) throw new Error('the benchmark is shutting down')
-  const path = mkdtempSync(join(tmpdir(), `quorate-bench-${name}-`))
+  if (shuttingDown) throw new Error('the script is shutting down')
+  const path = mkdtempSync(join(tmpdir(), `quorate-${name}-`))
   const remove = onExit(() =>
     rmSync(path, { recursive: true, force: true, maxRetries: 10, retryDelay: 100 }),
   )
@@ -40,9 +40,7 @@ export async function runCleanups(): Promise<void> {
     try {
       await cleanup()
     } catch (error) {
-      process.stderr.write(
-        `bench: cleanup failed: ${error instanceof Error ? error.message : error}\n`,
-      )
+      process.stderr.write(`cleanup failed: ${error instanceof Error ? error.message : error}\n`)
     }
   }
 }
