@@ -62,11 +62,19 @@ async function relayedSocket(
   const { 0: client, 1: server } = new WebSocketPair()
   server.binaryType = 'arraybuffer'
   server.accept()
-  server.addEventListener('message', ({ data }) => stream.onMessage(data as string | ArrayBuffer))
+  server.addEventListener('message', ({ data }) => {
+    // Reply as a member's socket does, unless the client has stopped reading.
+    if (data !== 'ping' || rpc !== RPCS.Watch) stream.onMessage(data as string | ArrayBuffer)
+    else if (server.readyState === WebSocket.OPEN && !isBacklogged(server)) server.send('pong')
+  })
   server.addEventListener('close', () => stream.cancel())
   server.addEventListener('error', () => stream.cancel())
   void stream.sendResponses(server)
   return socketResponse(client, http.headers)
+}
+
+function isBacklogged(socket: Pick<MemberSocket, 'send' | 'bufferedAmount'>): boolean {
+  return (socket.bufferedAmount ?? 0) > SOCKET_IDLE_BYTES
 }
 
 /** A stream whose requests and responses are messages on a WebSocket. */
@@ -131,7 +139,7 @@ export class SocketStream {
       for await (const batch of this.#responses)
         for (const response of batch) {
           socket.send(await this.#encode(response, inFlight))
-          while ((socket.bufferedAmount ?? 0) > SOCKET_IDLE_BYTES) {
+          while (isBacklogged(socket)) {
             inFlight.resize(socket.bufferedAmount ?? 0)
             await pause(SOCKET_POLL_MS, signal)
           }

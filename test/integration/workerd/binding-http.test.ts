@@ -67,7 +67,7 @@ async function openWatch(via: string, encoding: string) {
     async next(): Promise<unknown> {
       const data = (await messages.next()).value?.[0].data
       if (data === undefined) return 'closed'
-      if (typeof data === 'string') return JSON.parse(data)
+      if (typeof data === 'string') return data === 'pong' ? data : JSON.parse(data)
       const [message = bytes('')] = unframe(new Uint8Array(data))
       return { result: JSON.parse(text(writeJSON('WatchResponse', message))) }
     },
@@ -85,6 +85,8 @@ describe.each(['whole', 'prefixed', 'embedded'])('the %s binding', (via) => {
     const watch = await openWatch(via, encoding)
     watch.create({ key: kv.key })
     expect(await watch.next()).toMatchObject({ result: { created: true } })
+    watch.webSocket.send('ping')
+    expect(await watch.next()).toBe('pong')
     expect(await post(via, '/v3/kv/put', kv)).toMatchObject({ status: 200 })
     expect(await watch.next()).toMatchObject({ result: { events: [{ kv }] } })
     watch.create({ key: kv.key, range_end: b64('z') })
