@@ -81,7 +81,7 @@ const CLIENT = {
   heartbeat: is('milliseconds > 0', (value) => typeof value === 'number' && value > 0),
 }
 /** Also accepts a plain path, which a web page can use to call its own origin. */
-const ENDPOINT = matching('an http(s) URL', /^(https?:\/\/[^/]|\/)/i)
+const ENDPOINT = matching('an http(s) URL without credentials', /^(https?:\/\/[^/@]+(\/|$)|\/)/i)
 const CONNECT_OPTIONS = object(
   {
     url: ENDPOINT,
@@ -89,7 +89,7 @@ const CONNECT_OPTIONS = object(
     cluster: matching('a name of a-z, 0-9 and -', /^[a-z0-9-]{1,63}$/),
     apiKey: STRING,
     username: STRING,
-    password: STRING,
+    password: (value, path) => typeof value === 'string' || invalid(`${path} must be a string`),
     token: is('a string or function', (value) => /string|function/.test(typeof value)),
     session: BOOLEAN,
     fetch: FUNCTION,

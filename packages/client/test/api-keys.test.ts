@@ -63,6 +63,16 @@ test('rejects a token of several lines without printing it', () => {
   )
 })
 
+test.each([
+  [{ url: 'https://root:secret@quorate.test' }, /without credentials, got a credential$/],
+  [{ urls: [url, 'https://secret@quorate.test/'] }, /without credentials, got a credential$/],
+  [{ url: apiKey }, /, got a credential$/],
+  [apiKey, /, got a credential$/],
+  [{ url, username: 'root', password: 123456 }, /password must be a string$/],
+])('rejects misplaced credential %$ without printing it', (options, message) => {
+  expect(() => connect(options as never)).toThrow(message)
+})
+
 test('shares cached copies only between clients with the same key', async () => {
   const stored = new Map<string, Response>()
   const cache = {

@@ -26,9 +26,13 @@ export function invalid(message: string): never {
   throw Object.assign(new TypeError(message), { code: 'INVALID_ARGUMENT' })
 }
 
-/** Describes a value for an error message, without the contents of objects. */
+/** Matches an API key, or a URL with a user. */
+const CREDENTIAL = /qk_\d+_|:\/\/[^/]*@/
+
+/** Describes a value for an error message, without credentials or the contents of objects. */
 function show(value: unknown): string {
-  if (typeof value === 'string') return JSON.stringify(value.slice(0, 40))
+  if (typeof value === 'string')
+    return CREDENTIAL.test(value) ? 'a credential' : JSON.stringify(value.slice(0, 40))
   if (typeof value === 'bigint') return `${value}n`
   return Object(value) === value ? Object.prototype.toString.call(value) : String(value)
 }

@@ -162,7 +162,7 @@ const REJECTIONS =
  */
 export function isRejection({ code, reason, message }: QuorateError): boolean {
   // A proxy can send any status and any JSON. Quorate sends a reason, and etcd prefixes its texts.
-  const isFromCluster = reason !== undefined || /^(etcdserver|auth|quorate): /.test(message)
+  const isFromCluster = reason !== undefined || /^(etcdserver|auth|mvcc|quorate): /.test(message)
   return isFromCluster && REJECTIONS.test(code)
 }
 

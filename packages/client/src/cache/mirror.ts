@@ -1,7 +1,7 @@
 import { check, STRING } from '../base/check.ts'
 import { isRejection, QuorateError, toError } from '../base/errors.ts'
 import type { Bytes, KeySpace } from '../base/keys.ts'
-import { backoff, sleep, stopwatch } from '../base/time.ts'
+import { after, backoff, sleep, stopwatch } from '../base/time.ts'
 import type { Entry } from '../kv/entry.ts'
 import { KeyIterator } from '../kv/list.ts'
 import { type ChangeBatch, startWatch } from '../kv/watch.ts'
@@ -103,10 +103,12 @@ export class Mirror implements Iterable<Entry> {
 
   /** Loads all keys, and then follows their changes in the background. */
   async start(): Promise<void> {
-    await this.#load().catch((error: unknown) => {
+    const keys = await this.#load().catch((error: unknown) => {
       this.close()
       throw error
     })
+    // Let `q.mirror` resolve first, because `onChange` usually reads the mirror.
+    after(0, () => this.#notify(keys))
     void this.#follow()
     if (isWorker) void this.#runTimer()
   }
@@ -126,7 +128,8 @@ export class Mirror implements Iterable<Entry> {
     }
   }
 
-  async #load(): Promise<void> {
+  /** Replaces the entries, and returns the keys that changed. */
+  async #load(): Promise<string[]> {
     const previous = this.#entries
     const entries = new Map<string, Entry>()
     const list = new KeyIterator(this.#caller, this.#space, this.#range, { signal: this.ended })
@@ -138,7 +141,7 @@ export class Mirror implements Iterable<Entry> {
     this.#entries = entries
     this.#revision = revision
     const keys = [...new Set([...previous.keys(), ...entries.keys()])]
-    this.#notify(keys.filter((key) => previous.get(key)?.revision !== entries.get(key)?.revision))
+    return keys.filter((key) => previous.get(key)?.revision !== entries.get(key)?.revision)
   }
 
   /** Applies the changes after the loaded revision until the mirror ends. */
@@ -146,7 +149,7 @@ export class Mirror implements Iterable<Entry> {
     let needsReload = false
     for (let failures = 0; !this.ended.aborted; failures++) {
       try {
-        if (needsReload) await this.#load()
+        if (needsReload) this.#notify(await this.#load())
         const options = { signal: this.ended, startRevision: this.#revision + 1n }
         const watcher = await startWatch(this.#caller, this.#space, this.#range, options)
         for await (const batch of watcher.batches()) {
@@ -177,6 +180,6 @@ export class Mirror implements Iterable<Entry> {
 
   /** Calls `onChange` in a microtask, so that an exception in it cannot break the mirror. */
   #notify(keys: readonly string[]): void {
-    if (keys.length > 0) queueMicrotask(() => this.#onChange(keys))
+    if (keys.length > 0) queueMicrotask(() => this.ended.aborted || this.#onChange(keys))
   }
 }

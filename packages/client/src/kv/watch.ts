@@ -211,6 +211,8 @@ function watchCancelError({ compact_revision, cancel_reason }: WatchResponse): Q
       reason: 'compacted',
       compactRevision: compact_revision,
     })
+  // The store rejects a request, such as one for an empty range, without a code.
+  if (cancel_reason.startsWith('mvcc: ')) return serverError('INVALID_ARGUMENT', cancel_reason)
   const [, code = 'Unavailable', text = cancel_reason] =
     /code = (\w+) desc = (.*)/.exec(cancel_reason) ?? []
   return serverError(codeFromGoName(code), text)

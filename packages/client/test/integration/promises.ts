@@ -4,7 +4,7 @@
  */
 import { prefixEnd, toBytes } from '../../src/base/keys.ts'
 import { sleep } from '../../src/base/time.ts'
-import { type Client, op, type QuorateError, type Watcher } from '../../src/index.ts'
+import { type Client, type Mirror, op, type QuorateError, type Watcher } from '../../src/index.ts'
 import { LeaseRevoke, RoleGrantPermission, RoleRevokePermission } from '../../src/rpc.ts'
 import type { ErrorPage, Network } from './network.ts'
 
@@ -186,6 +186,23 @@ const WATCHES: Record<string, Case> = {
       return [changed, before, await Promise.all(reads.map((read) => thrown('code', read)))]
     },
     expected: [['a', 'a', 'b'], ['2', 1, 1], Array(3).fill('CANCELLED')],
+  },
+  "a mirror's onChange runs only while it can read the mirror": {
+    async run({ q }) {
+      await q.put('a', '1')
+      const seen: unknown[] = []
+      const closed = await q.mirror('', { onChange: () => seen.push('closed') })
+      closed.close()
+      let mirror: Mirror | undefined
+      mirror = await q.mirror('', { onChange: () => seen.push(mirror?.size) })
+      await until(() => seen.length)
+      return seen
+    },
+    expected: [1],
+  },
+  'a watch of an empty range is rejected': {
+    run: ({ other }) => thrown('code', () => other.watch({ from: 'b', to: 'a' })),
+    expected: 'INVALID_ARGUMENT',
   },
   'a revoked permission ends a watch, a mirror, an observer and a waiter with an error': {
     runsAlone: true,
