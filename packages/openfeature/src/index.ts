@@ -43,8 +43,10 @@ export class QuorateProvider implements Provider {
   readonly events = new OpenFeatureEventEmitter()
   readonly #config: FlagSource
   #lastEvent = ProviderEvents.Ready
-  /** The evaluators for each version of the flags. A flag is parsed on first use. */
-  readonly #evaluators = new WeakMap<Flags, Map<string, FlagdCore>>()
+  /** For each flag, its last two values and their evaluators. A rollout serves two at once. */
+  readonly #parsed = new Map<string, { value: unknown; evaluator: FlagdCore }[]>()
+  /** The flags for which `#parsed` was last cleared of deleted ones. */
+  #prunedFor: Flags | undefined
 
   constructor(config: FlagSource) {
     if (typeof config?.snapshot !== 'function' || 'txn' in config)
@@ -108,12 +110,24 @@ export class QuorateProvider implements Provider {
     // Read the flag even if it is absent or already parsed, because a rollout counts that.
     const value = flags[key]
     if (!Object.hasOwn(flags, key)) return failure(fallback, ...explainAbsence(snapshot, key))
-    const evaluators = this.#evaluators.get(flags) ?? new Map<string, FlagdCore>()
-    const flag = evaluators.get(key) ?? parse(key, value, logger)
-    this.#evaluators.set(flags, evaluators.set(key, flag))
+    const flag = this.#evaluatorOf(flags, key, value, logger)
     const details = flag.resolve(type, key, fallback, context, logger)
     const isStale = snapshot.stale && details.errorCode === undefined
     return isStale ? { ...details, reason: StandardResolutionReasons.STALE } : details
+  }
+
+  /** Parses a flag on first use. The client keeps a value's identity until its key changes. */
+  #evaluatorOf(flags: Flags, key: string, value: unknown, logger: Logger): FlagdCore {
+    const recent = this.#parsed.get(key) ?? []
+    const known = recent.find((parsed) => parsed.value === value)
+    if (known) return known.evaluator
+    if (this.#prunedFor !== flags)
+      for (const name of this.#parsed.keys())
+        if (!Object.hasOwn(flags, name)) this.#parsed.delete(name)
+    this.#prunedFor = flags
+    const evaluator = parse(key, value, logger)
+    this.#parsed.set(key, [{ value, evaluator }, ...recent.slice(0, 1)])
+    return evaluator
   }
 
   #updateStatus(result: ConfigSnapshot<Flags> | Error): void {

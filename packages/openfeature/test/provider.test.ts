@@ -1,5 +1,6 @@
 /** The provider behind the real OpenFeature SDK, against the real edge and a real member. */
 import { createRequire } from 'node:module'
+import { FlagdCore } from '@openfeature/flagd-core'
 import { OpenFeature, ProviderEvents } from '@openfeature/server-sdk'
 import { connect, defineConfig } from '@quorate/client'
 import { afterEach, expect, test, vi } from 'vitest'
@@ -155,6 +156,19 @@ test('reports a malformed flag once, even if other flags change', async () => {
     await client.getBooleanValue('bad', false)
   }
   expect(onError.mock.calls).toMatchObject([[{ issues: [{ path: ['bad'] }] }]])
+})
+
+test('parses only the flag that has changed', async () => {
+  const { q, client } = await setUp({ targeted: STAFF, plain: true, changed: true })
+  const evaluate = () =>
+    Promise.all(['targeted', 'plain', 'changed'].map((key) => client.getBooleanValue(key, true)))
+  await evaluate()
+  const parse = vi.spyOn(FlagdCore.prototype, 'setConfigurations')
+  await q.put('flags/changed', 'false')
+  expect(await evaluate()).toEqual([false, true, false])
+  expect(parse.mock.calls.flatMap(([json]) => Object.keys(JSON.parse(json).flags))).toEqual([
+    'changed',
+  ])
 })
 
 test('a flag keeps its previous rule after a write with a misspelled operator', async () => {
