@@ -109,15 +109,6 @@ test('the fallback beats a default only until there is a copy', async () => {
   })
 })
 
-test('a read rejects if access is denied, despite the fallback', async () => {
-  const { config, network } = setUp(SHOP)
-  await config.get()
-  await network.deployment.ok('/v3/auth/user/add', { name: 'root', password: 'rootpw' })
-  await network.deployment.ok('/v3/auth/user/grant', { user: 'root', role: 'root' })
-  await network.deployment.ok('/v3/auth/enable')
-  await expect(config.get()).rejects.toThrow('user name is empty')
-})
-
 test('failing closed rejects a missing field, an invalid one and a stale copy', async () => {
   const { config, write, network } = setUp(defineConfig('app/', { fields, failClosed: true }))
   expect(await rejectedPaths(config.get(), 'FAILED_PRECONDITION')).toEqual([['on']])

@@ -56,7 +56,9 @@ function list(apiKey: Command): void {
 function revoke(apiKey: Command): void {
   const command = apiKey
     .command('revoke')
-    .description('Revoke an API key. Cached reads that use it fail, and its connections end.')
+    .description(
+      'Revoke an API key. Caches that use it get no more changes, and its connections end.',
+    )
     .argument('<name>')
     .action((name: string) =>
       callAndReply(command, ApiKeyRevoke, { name }, `API key ${name} revoked\n`),

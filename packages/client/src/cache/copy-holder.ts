@@ -34,7 +34,6 @@ export class CopyHolder {
   #copy: Copy | undefined
   /** The age at which the copy is due for a refresh, in milliseconds. */
   #dueAge = 0
-  /** Only a copy that was requested after the rejected call clears this. */
   #rejection: Rejection | undefined
 
   constructor(target: CacheTarget, options: CachedOptions, lastWrite: () => LastWrite) {
@@ -102,7 +101,7 @@ export class CopyHolder {
       if (isBehind && found.age() < this.lifetime) return false
       // The age of the same entry can differ by a rounding error.
       const isNewer = !own || found.content.revision > revision || found.age() + 2 < own.age()
-      if (isNewer && !isBehind) this.#store(found)
+      if (isNewer && !isBehind && !this.#predatesRejection(found)) this.#store(found)
     }
     return this.#lastWrite().id <= (this.#copy?.writeId ?? 0)
   }
@@ -134,6 +133,11 @@ export class CopyHolder {
   #store(received: Copy): void {
     this.#copy = mergeCopies(this.#copy, received)
     this.#dueAge = this.#shared ? randomlyEarly(0.75 * this.lifetime) : jitteredHalf(this.lifetime)
-    if (this.#rejection && received.age() <= this.#rejection.age()) this.#rejection = undefined
+    if (!this.#predatesRejection(received)) this.#rejection = undefined
+  }
+
+  /** A copy that was requested later shows that the cluster accepts these credentials again. */
+  #predatesRejection(copy: Copy): boolean {
+    return this.#rejection !== undefined && copy.age() > this.#rejection.age()
   }
 }

@@ -29,7 +29,8 @@ export const MEMORY_MS = 7800
  * - `due`: such a copy, which expires soon.
  * - `expired`: an older copy, or the fallback.
  * - `absent`: nothing. A cache that fails closed counts an older copy as nothing.
- * - `rejected`: nothing, because the cluster has denied access.
+ * - `rejected`: nothing, because the cluster has denied access. A configuration with a fallback
+ *   counts as `expired` instead, because a restore or an interrupted deploy also denies access.
  */
 export type CopyState = 'valid' | 'due' | 'expired' | 'absent' | 'rejected'
 

@@ -69,27 +69,38 @@ export class Refresher {
   readonly #options: CachedOptions
   readonly #lastWrite: () => LastWrite
   readonly #holder: CopyHolder
-  readonly #fallback: Values | undefined
+  /** Whether reads treat a rejection as an outage, instead of throwing. */
+  readonly #survivesRejection: boolean
+  /**
+   * What was last served or renewed, or else the fallback. Unlike the holder's content, it is never
+   * an expired copy that a refresh has merely found in the shared cache.
+   */
+  #lastValues: Values | undefined
   /** The refresh that started last. */
   #refresh: Refresh = { id: 0, age: () => 0, writeId: 0, nextAt: 0 }
   /** The highest ID of a refresh that has renewed the copy. */
   #renewedId = 0
   #failure: Failure | undefined
-  /** Whether `onError` has been called since a refresh last succeeded in time. */
-  #isReported = false
+  /** What `onError` was last called for, since a refresh last succeeded in time. */
+  #reported: 'nothing' | 'outage' | 'rejection' = 'nothing'
 
-  constructor(target: CacheTarget, options: CachedOptions) {
+  constructor(target: CacheTarget, options: CachedOptions, { survivesRejection = false } = {}) {
     const { caller, space, prefix } = target
     this.#target = target
     this.#options = options
     this.#lastWrite = trackWrites(caller, space.range({ prefix }))
     this.#holder = new CopyHolder(target, options, this.#lastWrite)
-    this.#fallback = options.fallback && fallbackOf(prefix, options.fallback)
+    this.#survivesRejection = survivesRejection
+    this.#lastValues = options.fallback && fallbackOf(prefix, options.fallback)
   }
 
   /** The content of the copy, however old. */
   get content(): Content | undefined {
     return this.#holder.content
+  }
+
+  get isRejected(): boolean {
+    return this.#holder.rejection !== undefined
   }
 
   async read({
@@ -106,15 +117,22 @@ export class Refresher {
       const { action, refresh } = decide(copy, cluster, this.#mayRefresh(write, earlierId, cluster))
       if (action !== 'serve' && signal?.aborted) throw cancellationError(signal.reason)
       if (refresh) own = this.#start(timeout)
-      if (action === 'serve') return snapshotOf(this.#holder.content as Values)
+      if (action === 'serve') return this.#serve(this.#holder.content as Values)
       if (action === 'serveStale')
-        return snapshotOf(this.#lastKnown as Values, this.#reportError('serving stale values of'))
-      if (action === 'fail') throw this.#reportError('cannot read')
+        return this.#serve(this.#staleValues as Values, this.#reportError(action))
+      if (action === 'fail') throw this.#reportError(action)
       // In a Worker, a request must not await a promise of another request, so it polls.
       const running = isWorker && this.#refresh !== own ? undefined : this.#refresh.running
       const pollMs = Math.min(timeout - waited(), MAX_POLL_MS, MIN_POLL_MS + waited() / 8)
       await pause(Math.ceil(pollMs), signal, running)
     }
+  }
+
+  #serve(values: Values, error?: QuorateError): CacheSnapshot {
+    this.#lastValues = values
+    const { entries, revision } = values
+    const snapshot = { entries, revision, stale: error !== undefined, error }
+    return Object.defineProperty(snapshot, 'toJSON', { value: snapshotToJSON })
   }
 
   /** `earlierId` is the last refresh that started before the read. */
@@ -123,8 +141,8 @@ export class Refresher {
     // A copy that was requested after the read started is valid for it, however short its lifetime.
     if (this.#renewedId > earlierId) return 'valid'
     if (holder.isValid(write.id)) return holder.isDue ? 'due' : 'valid'
-    if (holder.rejection) return 'rejected'
-    return this.#lastKnown ? 'expired' : 'absent'
+    if (this.#staleValues) return 'expired'
+    return holder.rejection ? 'rejected' : 'absent'
   }
 
   #clusterState(write: LastWrite, timeout: number): ClusterState {
@@ -148,9 +166,10 @@ export class Refresher {
   }
 
   /** What a read returns if it cannot get a valid copy. */
-  get #lastKnown(): Values | undefined {
+  get #staleValues(): Values | undefined {
     if (this.#options.maxStale !== undefined) return undefined
-    return this.#holder.content ?? this.#fallback
+    if (this.isRejected) return this.#survivesRejection ? this.#lastValues : undefined
+    return this.#holder.content ?? this.#lastValues
   }
 
   /** Starts a refresh with at least the client's timeout. Reads share it, so none can cancel it. */
@@ -189,11 +208,12 @@ export class Refresher {
     if (!isRenewed) await this.#timed(refresh, holder.renewFromCluster(timeout))
     if (refresh.id < this.#renewedId) return
     this.#renewedId = refresh.id
+    this.#lastValues = holder.content
     // After a late response, the next read would probably wait in vain too, so the backoff stays.
     if (refresh.isLate) return
     this.#refresh.nextAt = 0
     this.#failure = undefined
-    this.#isReported = false
+    this.#reported = 'nothing'
   }
 
   /** What is left of the member's delay, in milliseconds. The client's own write ends it. */
@@ -222,20 +242,25 @@ export class Refresher {
     const continues = last !== undefined && last.refresh.age() - refresh.age() < last.forgetAt
     const delayMs = Math.min(error.retryAfter ?? 0, MAX_RETRY_AFTER_MS)
     const retryAt = delayMs > 0 ? refresh.age() + delayMs : 0
-    // A rejection shows that the cluster responds, so a read can wait for the next attempt.
-    const forgetAt = Math.max(isRejection(error) ? refresh.nextAt : MEMORY_MS, retryAt)
+    // A rejection shows that the cluster responds. A read that would throw waits for each retry.
+    const waitsForRetry = isRejection(error) && !this.#survivesRejection
+    const forgetAt = Math.max(waitsForRetry ? refresh.nextAt : MEMORY_MS, retryAt)
     const outageAge = continues ? last.outageAge : refresh.age
     this.#failure = { refresh, error, forgetAt, retryAt, outageAge }
   }
 
-  /** Returns the error of a stale or failed read, and passes it to `onError` once per outage. */
-  #reportError(effect: string): QuorateError {
+  /** Returns the error of a read, and passes it to `onError` once per outage or rejection. */
+  #reportError(action: 'serveStale' | 'fail'): QuorateError {
     const { space, prefix } = this.#target
-    const cause = this.#failure?.error ?? timeoutError()
+    const { rejection } = this.#holder
+    const cause = rejection ?? this.#failure?.error ?? timeoutError()
+    const effect = action === 'fail' ? 'cannot read' : 'serving stale values of'
     const text = `${effect} "${toText(space.key(prefix))}": ${cause.message}`
-    const error = this.#holder.rejection ?? new QuorateError(cause.code, text, { ...cause, cause })
-    if (!this.#isReported) report(this.#options.onError ?? logError, error)
-    this.#isReported = true
+    const described = new QuorateError(cause.code, text, { ...cause, cause })
+    const error = rejection && action === 'fail' ? rejection : described
+    const problem = rejection ? 'rejection' : 'outage'
+    if (this.#reported !== problem) report(this.#options.onError ?? logError, error)
+    this.#reported = problem
     return error
   }
 }
@@ -243,11 +268,6 @@ export class Refresher {
 /** Doubles `firstMs` for each earlier attempt, and takes off up to a quarter as jitter. */
 function backoffMs(firstMs: number, attempts: number): number {
   return Math.min(MAX_BACKOFF_MS, firstMs * 2 ** attempts) * (1 - Math.random() / 4)
-}
-
-function snapshotOf({ entries, revision }: Values, error?: QuorateError): CacheSnapshot {
-  const snapshot = { entries, revision, stale: error !== undefined, error }
-  return Object.defineProperty(snapshot, 'toJSON', { value: snapshotToJSON })
 }
 
 function snapshotToJSON(this: CacheSnapshot): unknown {

@@ -32,8 +32,8 @@ export interface CachedOptions {
    */
   readonly shared?: string | undefined
   /**
-   * Called once per outage, when reads start to be stale or to fail. `q.config` also calls it once
-   * for each invalid value of a field. By default, it logs one line.
+   * Called once per outage or rejection, when reads start to be stale or to fail. `q.config` also
+   * calls it once for each invalid value of a field. By default, it logs one line.
    */
   readonly onError?: ((error: QuorateError) => unknown) | undefined
 }

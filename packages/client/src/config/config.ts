@@ -123,10 +123,9 @@ export class Config<Input, Output = Input> {
    * value is a frozen copy, because all callers share it.
    *
    * An invalid field has the newest valid one of its last four versions, or else its fallback. In
-   * an outage, the result is the last one that was read, or the fallback. With a fallback, it
-   * rejects only if the cluster denies access. A definition that fails closed also rejects in an
-   * outage, and with a `ConfigError` if a field is invalid or missing. Inside `run`, it returns the
-   * values of that request.
+   * an outage, or if the cluster denies access, the result is the last one that was read, or else
+   * the fallback. A definition that fails closed rejects instead, with a `ConfigError` if a field
+   * is invalid or missing. Inside `run`, it returns the values of that request.
    *
    * ```ts
    * const { checkout } = await config.get()

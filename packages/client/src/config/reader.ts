@@ -59,7 +59,8 @@ export class ConfigReader<Output> {
     this.#target = target
     this.#onError = options.onError ?? logError
     this.#trials = new Trials(target)
-    this.#cache = new Refresher({ ...target, prefix: '' }, options)
+    const survivesRejection = target.definition.fallback !== undefined
+    this.#cache = new Refresher({ ...target, prefix: '' }, options, { survivesRejection })
     this.#fallbacks = fallbacksOf(target.definition)
     this.#lookups = new Lookups(target)
   }
@@ -92,7 +93,7 @@ export class ConfigReader<Output> {
     if (run) return run
     const copy = await this.#cache.read(options)
     const { entries, revision, stale, error } = copy
-    const { content } = this.#cache
+    const { content, isRejected } = this.#cache
     // A stale copy may have missed the end of its trial, and a refresh may have just replaced it.
     const fresh = !stale && content?.entries === entries ? content : undefined
     const { value, invalid, unreported } = await this.#viewOf(copy, options)
@@ -101,7 +102,8 @@ export class ConfigReader<Output> {
       new Reporter(this.#target, fresh.cluster).reject(unreported.splice(0))
     if (value instanceof ConfigError) throw value
     const snapshot = { value, revision, stale, error, invalid }
-    const cluster = content?.cluster
+    // A rejected client must not get newer values by joining the run of another client.
+    const cluster = isRejected ? undefined : content?.cluster
     return Run.around<Output>(this.#target, user, cluster) ?? { snapshot, cluster, fresh }
   }
 

@@ -67,7 +67,7 @@ type Imported<T> = T extends string
  * What readers do if they have no valid value. A definition must choose one:
  *
  * - `fallback` has the values to serve, as you would store them. It needs every field that has no
- *   default. No outage and no stored value can then make a read throw.
+ *   default. No outage, denied access or stored value can then make a read throw.
  * - With `failClosed`, a read throws if its copy is stale, or if a field is invalid, or is absent
  *   and has no default. It never serves an earlier value.
  */
@@ -115,7 +115,7 @@ export interface ConfigSnapshot<Output> {
   readonly value: Frozen<Output>
   /** The revision at which `value` was read. 0n for the fallback. */
   readonly revision: bigint
-  /** True if the cluster is unavailable. A stale value may miss a settled write. */
+  /** True in an outage, or if access is denied. A stale value may miss a settled write. */
   readonly stale: boolean
   /** Why the value is stale. */
   readonly error: QuorateError | undefined

@@ -153,7 +153,7 @@ test.each([
 const AMBIENT = `
 type Client = import('@quorate/client').Client
 declare const q: Client
-declare const config: import('@quorate/client').Config<{ checkout: boolean; rateLimit: number; blockedUsers: string[] }>
+declare const config: import('@quorate/client').Config<{ checkout: boolean; rateLimit: number; countries: string[] }>
 declare const { connect, op, QuorateError, SettleError }: typeof import('@quorate/client')
 declare const RESET: typeof import('@quorate/client').RESET
 declare const { resetCaches, testCluster, testWorker }: typeof import('@quorate/client/testing')
