@@ -685,7 +685,7 @@ describe('the shared cache', () => {
   }
 
   const copyIn = (entries: Map<string, string>) =>
-    [...entries].find(([key]) => !key.endsWith('/turn')) as [string, string]
+    [...entries].find(([key]) => !key.endsWith('/claim')) as [string, string]
 
   const shared = (prefix: string, options: ConnectOptions = {}, mode: CachedOptions = {}) =>
     connect({ url, session: false, ...options }).cached(prefix, { shared: 'name', ...mode })
@@ -862,7 +862,7 @@ describe('the shared cache', () => {
       expect(await flags.get('flags/dark').text()).toBe('right')
       const future = JSON.stringify({ ...JSON.parse(planted), at: Date.now() + 251 })
       for (const invalid of [future, 'not JSON']) {
-        entries.set(key, invalid).delete(`${key}/turn`)
+        entries.set(key, invalid).delete(`${key}/claim`)
         expect(await shared('flags/').get('flags/dark').text()).toBe('right')
       }
     },

@@ -4,7 +4,7 @@ import { isRejection, QuorateError, toError } from '../base/errors.ts'
 import { jitteredHalf, pause, stopwatch, timeoutError } from '../base/time.ts'
 import type { LastWrite } from '../transport/caller.ts'
 import { LATE_MS } from './policy.ts'
-import { randomlyEarly, SharedCache, TURN_MS } from './shared-cache.ts'
+import { CLAIM_MS, ROUNDING_MS, randomlyEarly, SharedCache } from './shared-cache.ts'
 import {
   type CachedOptions,
   type CacheTarget,
@@ -68,7 +68,7 @@ export class CopyHolder {
   /**
    * Renews the copy from the shared cache. If another isolate is calling the cluster, it waits for
    * the result, and throws if that is late. Returns false if this isolate should make the call.
-   * If `mayCall` is false, it looks only once, and does not take the turn.
+   * If `mayCall` is false, it checks the shared cache once, and claims nothing.
    */
   async renewFromShared(mayCall: boolean, timeout: number): Promise<boolean> {
     const waited = stopwatch()
@@ -79,8 +79,8 @@ export class CopyHolder {
       if (!(await this.#loadShared(shared))) break
       if (!this.isDue && !this.#rejection) return true
       // With a short lifetime, the copy would expire before the waiting isolates got it.
-      const canTakeTurns = this.lifetime >= 2 * TURN_MS && lookupAge() < SLOW_LOOKUP_MS
-      if (!mayCall || !canTakeTurns || (await shared.takeTurn(this.#copy))) break
+      const canWait = this.lifetime >= 2 * CLAIM_MS && lookupAge() < SLOW_LOOKUP_MS
+      if (!mayCall || !canWait || (await shared.claimRefresh(this.#copy))) break
       if (this.#rejection || waited() >= LATE_MS) throw this.rejection ?? timeoutError()
       await pause(Math.min(MAX_LOOKUP_INTERVAL_MS, MIN_LOOKUP_INTERVAL_MS + waited()))
     }
@@ -97,12 +97,14 @@ export class CopyHolder {
     } else if (found !== null) {
       const { cluster, revision } = own?.content ?? found.content
       const isBehind = found.content.cluster !== cluster || found.content.revision < revision
-      // The other isolates would keep renewing a copy that this one cannot use.
+      // This isolate must not go back to older data. The others consider that entry valid, so
+      // waiting for them would not help.
       if (isBehind && found.age() < this.lifetime) return false
-      // The age of the same entry can differ by a rounding error.
-      const isNewer = !own || found.content.revision > revision || found.age() + 2 < own.age()
+      const isNewer =
+        !own || found.content.revision > revision || found.age() + ROUNDING_MS < own.age()
       if (isNewer && !isBehind && !this.#predatesRejection(found)) this.#store(found)
     }
+    // Another isolate's copy may lack this client's latest write.
     return this.#lastWrite().id <= (this.#copy?.writeId ?? 0)
   }
 

@@ -11,14 +11,22 @@
  * | `rejected` | wait         | fail        | fail        |
  *
  * Unless the copy is `valid`, the read also starts a refresh if the schedule allows one.
+ *
+ * For example, a busy app holds a copy with a lifetime of 5 s, and the cluster stops responding:
+ *
+ * - At 3 s, the copy is `due`. A read serves it, and starts a refresh, which hangs.
+ * - At 5 s, the copy is `expired`. Nothing has failed yet, so reads wait.
+ * - At 6 s, the refresh is late, and the cluster is `failing`. Reads serve the copy as stale, and
+ *   retry in the background until a refresh succeeds.
  */
 
 /** A refresh that takes this many milliseconds counts as failed, although it keeps running. */
 export const LATE_MS = 3000
 
 /**
- * How long a reader remembers a failure, in milliseconds, from the start of the attempt. The
- * promise allows 10 seconds. The rest is for a clock that lags, or for the cluster's own recovery.
+ * How long a reader remembers a failure, in milliseconds, from the start of the attempt. No read
+ * may be stale 10 seconds after an outage. This is shorter, because the reader's clock may lag, and
+ * members need a moment to notice that the outage is over.
  */
 export const MEMORY_MS = 7800
 
@@ -40,7 +48,7 @@ export type CopyState = 'valid' | 'due' | 'expired' | 'absent' | 'rejected'
  * - `responsive`: none has failed recently, or a later one has succeeded in time.
  * - `failing`: one has failed recently, but a retry may succeed within the read's timeout.
  * - `down`: the read has timed out, or waiting is pointless: refreshes have been failing for longer
- *   than its timeout, the error is permanent, or the member's delay exceeds that timeout.
+ *   than its timeout, the error is permanent, or its `retryAfter` exceeds that timeout.
  */
 export type ClusterState = 'responsive' | 'failing' | 'down'
 

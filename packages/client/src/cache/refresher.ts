@@ -1,4 +1,9 @@
-/** Runs the reads and refreshes of `q.cached`. policy.ts decides what a read does. */
+/**
+ * Runs the reads and refreshes of `q.cached` and `q.config`. Start with policy.ts, which decides
+ * what a read does. This file computes the states that it needs, and carries out its decision.
+ *
+ * Refreshes can overlap and finish in any order, because one that hangs must not block the next.
+ */
 import { waitUntil } from '#wait-until'
 import { cancellationError, isRejection, QuorateError, toError } from '../base/errors.ts'
 import { toText } from '../base/keys.ts'
@@ -29,9 +34,9 @@ const FIRST_BACKOFF_MS = 250
  * where a refresh dies without an error if its request is killed.
  */
 const RUNNING_BACKOFF_MS = isWorker ? 1000 : MAX_BACKOFF_MS
-/** The longest delay that a reader accepts from a member, in milliseconds. */
+/** The longest `retryAfter` that a reader accepts from an overloaded member, in milliseconds. */
 const MAX_RETRY_AFTER_MS = 300_000
-/** The bounds of the interval at which a waiting read checks for news, in milliseconds. */
+/** The bounds of the interval at which a waiting read checks the state again, in milliseconds. */
 const MIN_POLL_MS = 2
 const MAX_POLL_MS = 100
 
@@ -148,6 +153,7 @@ export class Refresher {
   #clusterState(write: LastWrite, timeout: number): ClusterState {
     if (this.#failure === undefined) return 'responsive'
     const { refresh, error, forgetAt, retryAt, outageAge } = this.#failure
+    // If a write has succeeded since the failed refresh started, the cluster is back.
     const hasWritten = write.id > refresh.writeId && write.unknownId !== write.id
     if (hasWritten || refresh.age() >= forgetAt) return 'responsive'
     const canRecover = error.retryable && outageAge() < timeout && retryAt < timeout
@@ -155,8 +161,9 @@ export class Refresher {
   }
 
   /**
-   * Reports whether the backoff has passed. A read need not wait for that if the last refresh lacks
-   * its write, is too old to produce a valid copy, or has probably died.
+   * Reports whether a read may start a refresh. It normally must wait for the backoff, but not if
+   * the last refresh is of no use to it: that one started before the client's latest write, or so
+   * long ago that its copy would arrive expired, or that it has probably died with its request.
    */
   #mayRefresh(write: LastWrite, earlierId: number, cluster: ClusterState): boolean {
     const { id, age, writeId, nextAt } = this.#refresh
@@ -196,7 +203,7 @@ export class Refresher {
     return refresh
   }
 
-  /** Renews the copy, or throws. During a member's delay, it only checks the shared cache. */
+  /** Renews the copy, or throws. Until `retryAfter` has passed, it only checks the shared cache. */
   async #renew(refresh: Refresh, timeout: number): Promise<void> {
     const holder = this.#holder
     const delayMs = this.#delayMs
@@ -216,7 +223,7 @@ export class Refresher {
     this.#reported = 'nothing'
   }
 
-  /** What is left of the member's delay, in milliseconds. The client's own write ends it. */
+  /** What is left of the last `retryAfter`, in milliseconds. The client's own write ends it. */
   get #delayMs(): number {
     const failure = this.#failure
     if (failure === undefined || this.#lastWrite().id > failure.refresh.writeId) return 0
@@ -239,13 +246,13 @@ export class Refresher {
     const last = this.#failure
     // The outcome of a later refresh is better evidence.
     if (refresh.id < Math.max(this.#renewedId, last?.refresh.id ?? 0)) return
-    const continues = last !== undefined && last.refresh.age() - refresh.age() < last.forgetAt
+    const isSameOutage = last !== undefined && last.refresh.age() - refresh.age() < last.forgetAt
     const delayMs = Math.min(error.retryAfter ?? 0, MAX_RETRY_AFTER_MS)
     const retryAt = delayMs > 0 ? refresh.age() + delayMs : 0
     // A rejection shows that the cluster responds. A read that would throw waits for each retry.
     const waitsForRetry = isRejection(error) && !this.#survivesRejection
     const forgetAt = Math.max(waitsForRetry ? refresh.nextAt : MEMORY_MS, retryAt)
-    const outageAge = continues ? last.outageAge : refresh.age
+    const outageAge = isSameOutage ? last.outageAge : refresh.age
     this.#failure = { refresh, error, forgetAt, retryAt, outageAge }
   }
 

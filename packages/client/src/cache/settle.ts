@@ -14,7 +14,7 @@ export interface SettleOptions extends CallOptions {
 
 /** What `q.settle` is waiting for. */
 export interface SettleProgress {
-  /** Every member that counts, and whether it has confirmed that it serves the revision. */
+  /** Every member that may serve reads, and whether it has confirmed that it has the revision. */
   readonly members: readonly SettleMember[]
   /** The longest time that settling can still take, in milliseconds. */
   readonly remainingMs: number
@@ -37,8 +37,8 @@ export interface SettleResult {
 }
 
 /**
- * How long the server waits for the members in one call, in milliseconds. The first round is short,
- * because the wait for a missing member counts from its response.
+ * How long the server waits for the members in one call, in milliseconds. The first call is short:
+ * if a member is unreachable, the fixed wait for it starts only when that call returns.
  */
 const [FIRST_ROUND_MS, ROUND_MS] = [1000, 4000]
 

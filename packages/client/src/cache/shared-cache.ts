@@ -1,5 +1,9 @@
 /**
  * Shares the copies behind `q.cached` between the isolates of a data center, through the Cache API.
+ *
+ * When the copy is due, one isolate writes a claim, calls the cluster and saves the result. The
+ * others see the claim, and wait for that result instead of calling too.
+ *
  * It is an optimization: if the Cache API fails or is slow, the cluster is read instead.
  */
 import { waitUntil } from '#wait-until'
@@ -23,8 +27,10 @@ import {
  * margin, and it costs only 5% of the default lifetime.
  */
 const MAX_SKEW_MS = 250
-/** How long an isolate's call keeps the others from calling, at most, in milliseconds. */
-export const TURN_MS = 1500
+/** How long a claim keeps other isolates from calling the cluster, at most, in milliseconds. */
+export const CLAIM_MS = 1500
+/** How much two measurements of the same entry's age can differ, in milliseconds. */
+export const ROUNDING_MS = 2
 /** How long an entry is kept for new isolates to use in an outage, in seconds. */
 const KEEP_SECONDS = 24 * 3600
 /** How long to wait for the Cache API, in milliseconds. */
@@ -41,7 +47,7 @@ interface CacheAPI {
 const cacheAPI = (): CacheAPI | undefined =>
   (globalThis as { readonly caches?: { readonly default?: CacheAPI } }).caches?.default
 
-/** An entry. A copy also has the fields of a range response. */
+/** The JSON of a claim, a rejection or a copy. A copy also has the fields of a range response. */
 interface Stored {
   /** The wall clock from before the cluster was called. */
   readonly at: number
@@ -50,9 +56,9 @@ interface Stored {
 }
 
 /**
- * Returns a random duration of at most `ms`, for probabilistic early expiration. Most are close to
- * `ms`, and shorter ones are exponentially rare. However many isolates draw one, few are therefore
- * close to the shortest.
+ * Returns a random duration of at most `ms`, for probabilistic early expiration. Most results are
+ * close to `ms`, and shorter ones are exponentially rare. Among many isolates, one therefore acts
+ * well before the rest, and its refresh spares them theirs.
  */
 export function randomlyEarly(ms: number): number {
   return ms * Math.max(0, 1 + Math.log(1 - Math.random()) / 12)
@@ -96,9 +102,9 @@ export class SharedCache {
     })
   }
 
-  /** Replaces the entry in the background, unless it is a later rejection. */
+  /** Replaces the entry in the background, unless it holds a rejection newer than `result`. */
   save(result: Copy | Rejection): void {
-    // A copy that only a stale response has filled is infinitely old.
+    // A copy from a stale response has an infinite age, which JSON cannot represent.
     const at = Math.max(0, wallClock() - result.age())
     const fields = 'error' in result ? { error: result.error } : toFields(result)
     const saving = this.load().then(async (found) => {
@@ -109,15 +115,15 @@ export class SharedCache {
   }
 
   /**
-   * Returns false if another isolate has recently called the cluster, and `copy` is not yet the
-   * result. Otherwise it records this isolate's call. This is not a lock, as the Cache API has
-   * none: isolates that check at the same moment all get the turn.
+   * Claims the next call to the cluster. Returns false if another isolate has a recent claim whose
+   * result has not arrived. This is not a lock, because the Cache API has none: isolates that check
+   * at the same moment all succeed.
    */
-  async takeTurn(copy: Copy | undefined): Promise<boolean> {
-    const url = `${this.#url}/turn`
+  async claimRefresh(copy: Copy | undefined): Promise<boolean> {
+    const url = `${this.#url}/claim`
     const age = (await bestEffort(() => get(url)))?.age() ?? Number.POSITIVE_INFINITY
-    const isAnswered = copy !== undefined && copy.age() <= age + 2
-    if (!isAnswered && age < MAX_SKEW_MS + randomlyEarly(TURN_MS)) return false
+    const hasResult = copy !== undefined && copy.age() <= age + ROUNDING_MS
+    if (!hasResult && age < MAX_SKEW_MS + randomlyEarly(CLAIM_MS)) return false
     waitUntil(put(url, { at: wallClock() }))
     return true
   }

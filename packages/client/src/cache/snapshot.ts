@@ -26,7 +26,7 @@ export interface CachedOptions {
   readonly fallback?: Readonly<Record<string, unknown>> | undefined
   /**
    * Workers only. If set, the isolates in a data center share copies under this name, using the
-   * Cache API, and take turns at refreshing them. Copies are shared only between clients with the
+   * Cache API, and one refreshes them for all. Copies are shared only between clients with the
    * same cluster, credentials and prefix. A client with a custom `fetch` or a token function does
    * not share them. The clocks in a data center must differ by at most 250 ms.
    */
@@ -71,7 +71,7 @@ export interface Content {
   readonly count: number
   readonly cluster: bigint
   readonly revision: bigint
-  /** Whether it came from the Cache API. Other code can write there, so it is never revalidated. */
+  /** Whether it came from the Cache API. Other code can write there, so a refresh reloads it all. */
   readonly isShared: boolean
   /** The rollout that was running at this revision, as received. A stale response has none. */
   readonly trial: Trial | undefined
@@ -86,7 +86,7 @@ export interface Copy {
   readonly clusterLifetime: number | undefined
   /** The copy includes the client's writes up to this `LastWrite.id`. */
   readonly writeId: number
-  /** Content that the copy replaces even if its own revision is lower. */
+  /** Content that this copy replaces despite a lower revision, because of a restore. */
   readonly replaces?: Content | undefined
   /** Set on a response if no member could confirm that its data is recent. */
   readonly isStale?: boolean | undefined
@@ -179,8 +179,9 @@ export async function readCopy(
   // There is no quorum, so a linearizable read could only time out.
   if (copy.isStale) return copy
   const { cluster, revision } = copy.content
-  // A Quorate member that is behind the previous copy only lags, and `mergeCopies` keeps that copy.
-  // But a restored etcd cluster can keep its ID, and a shared copy can have any revision.
+  // The response may be older than the previous copy. In Quorate, the member then merely lags, and
+  // `mergeCopies` keeps the newer data. But etcd may have been restored under the same cluster ID,
+  // and a shared copy may be forged. In those cases, a linearizable read decides.
   const isLagCertain = base !== undefined && copy.clusterLifetime !== undefined
   const isSuspect = !isLagCertain && cluster === previous?.cluster && revision < previous.revision
   return isSuspect || revision < (write?.revision ?? 0n) ? read(false, timeout) : copy
@@ -205,8 +206,10 @@ export function contentOf(
 
 /**
  * Combines the cache's copy with one that has just arrived. Within a cluster, the result has the
- * content with the higher revision, and the age of the later request. That is safe because the
- * content includes every write that the response to the later request did.
+ * content with the higher revision, and the age of the later request.
+ *
+ * For example, the cache holds revision 9, and a member that lags responds with 8. That response
+ * shows that no write after 8 has settled. Revision 9 includes 8, so it is valid for as long.
  */
 export function mergeCopies(current: Copy | undefined, { replaces, ...next }: Copy): Copy {
   if (current === undefined) return next
@@ -216,7 +219,7 @@ export function mergeCopies(current: Copy | undefined, { replaces, ...next }: Co
   const keepsOld = isSameCluster
     ? old.revision > received.revision && old !== replaces
     : later === current
-  // A rollout starts and advances without a revision, but its end always creates one.
+  // A rollout starts and advances without a new revision, so on a tie the later request wins.
   const { trial } = old.revision === received.revision ? later.content : received
   return {
     ...later,

@@ -206,7 +206,7 @@ interface Position {
 export function acquire(...args: Parameters<typeof joinAndWait>): Promise<LockHandle | null> {
   const acquiring = joinAndWait(...args)
   // If its visitor disconnects, a Worker's request ends without running `finally`, and its key
-  // would block the queue. Keep it alive, so that it takes its turn and releases the lock itself.
+  // would block the queue. Keep it alive, so that it acquires and releases the lock itself.
   if (isWorker) waitUntil(acquiring.then(whileHeld, () => {}))
   return acquiring
 }
@@ -293,7 +293,7 @@ async function acquireDuringGrant(
       if (fence === undefined) throw lockLostError()
       if (fence !== first?.create_revision) {
         assertWaiter(waiter.queue, first)
-        await waitForTurn(waiter, fence)
+        await waitUntilFirst(waiter, fence)
       }
       return new LockHandle(caller, key, fence, lease)
     }
@@ -326,7 +326,10 @@ async function enqueue(waiter: Waiter): Promise<Position> {
 }
 
 /** Resolves when all earlier waiters have left. Watches only the immediate predecessor. */
-async function waitForTurn({ caller, queue, key, signal }: Waiter, fence: bigint): Promise<void> {
+async function waitUntilFirst(
+  { caller, queue, key, signal }: Waiter,
+  fence: bigint,
+): Promise<void> {
   const waiters = queue.range(ALL_WAITERS)
   const predecessor = { ...OLDEST, sort_order: 'DESCEND', max_create_revision: fence - 1n } as const
   const success = [{ request_range: { key } }, { request_range: { ...waiters, ...predecessor } }]
