@@ -71,7 +71,7 @@ export interface Content {
   readonly count: number
   readonly cluster: bigint
   readonly revision: bigint
-  /** Whether it came from the Cache API. Other code can write there, so a refresh reloads it all. */
+  /** Whether it came from the Cache API. Other code can write there, so a refresh reloads it. */
   readonly isShared: boolean
   /** The rollout that was running at this revision, as received. A stale response has none. */
   readonly trial: Trial | undefined
