@@ -2,7 +2,7 @@
  * Usage: node test/etcd/metrics.ts ETCD_URL QUORATE_URL
  *
  * Compares Quorate's `/metrics` with etcd's. Families with the same name must have the same type,
- * help, labels and buckets. Every family that Quorate omits must be listed in
+ * labels and buckets. Every family that Quorate omits must be listed in
  * docs/reference/metrics.md.
  */
 import { readFileSync } from 'node:fs'
@@ -64,11 +64,7 @@ for (const [name, expected] of etcdFamilies) {
     )
     continue
   }
-  check(
-    name,
-    actual.type === expected.type && actual.help === expected.help,
-    `got ${actual.type} ${actual.help}, expected ${expected.type} ${expected.help}`,
-  )
+  check(name, actual.type === expected.type, `got ${actual.type}, expected ${expected.type}`)
   if (actual.series.length === 0 || expected.series.length === 0) continue
   check(
     name,

@@ -69,8 +69,8 @@ export function addGlobals(program: Command): Command {
       ])
       .default(DEFAULT_ENDPOINTS, DEFAULT_ENDPOINTS.join()),
     new Option('--cluster-name <name>', 'name of the cluster, if the deployment has several'),
-    new Option('--user <name[:password]>', 'username[:password] for authentication'),
-    new Option('--password <password>', 'password for authentication, if not in --user'),
+    new Option('--user <name[:password]>', 'log in as this user'),
+    new Option('--password <password>', 'the password, if it is not in --user'),
     new Option('--api-key <key>', 'API key to authenticate with instead of --user'),
     new Option('--auth-jwt-token <token>', 'JWT to authenticate with instead of --user'),
     new Option('--service-token <id:secret>', 'service token for Cloudflare Access'),
@@ -83,8 +83,8 @@ export function addGlobals(program: Command): Command {
     new Option('--cert <file>', 'TLS client certificate'),
     new Option('--key <file>', 'TLS client key'),
     new Option('--insecure-skip-tls-verify', "skip verification of the server's certificate"),
-    new Option('-d, --discovery-srv <domain>', 'domain to query for SRV records of endpoints'),
-    new Option('--discovery-srv-name <name>', 'service name to query in DNS discovery'),
+    new Option('-d, --discovery-srv <domain>', 'find the cluster in the SRV records of a domain'),
+    new Option('--discovery-srv-name <name>', 'suffix of the service in those SRV records'),
     ...[...IGNORED, ...SECURE].map((flags) => new Option(flags).hideHelp()),
     new Option('--explain', 'print a latency breakdown of each request to stderr'),
   ]

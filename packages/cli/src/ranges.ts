@@ -17,7 +17,7 @@ export interface KeyRange {
 export function rangeOptions(command: Command): Command {
   return command
     .option('--prefix', 'match all keys with this prefix')
-    .option('--from-key', 'match all keys greater than or equal to the key')
+    .option('--from-key', 'match this key and every key after it')
 }
 
 export function parseKeyRange(

@@ -1,8 +1,4 @@
-/**
- * The metrics that a member shares with etcd. Names, meanings, types, help texts and buckets match
- * etcd's.
- */
-
+/** The metrics that have the same names, types, labels and buckets as in etcd. */
 import {
   counter,
   type Family,
@@ -42,59 +38,47 @@ function serverFamilies(engine: Engine): Family[] {
   const { identity, counters, store, quota } = engine
   const minor = ETCD_CLUSTER_VERSION.split('.').slice(0, 2).join('.')
   return [
-    gauge(
-      'etcd_server_id',
-      "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.",
-      [...infoSample({ server_id: hex(identity.id) })],
-    ),
+    gauge('etcd_server_id', "The member's ID.", [...infoSample({ server_id: hex(identity.id) })]),
     gauge(
       'etcd_server_version',
-      "Which version is running. 1 for 'server_version' label with current version.",
+      'The etcd version that Quorate implements.',
       infoSample({ server_version: ETCD_VERSION }),
     ),
     gauge(
       'etcd_cluster_version',
-      "Which version is running. 1 for 'cluster_version' label with current cluster version",
+      'The major and minor etcd version.',
       infoSample({ cluster_version: minor }),
     ),
     gauge(
       'etcd_server_has_leader',
-      'Whether or not a leader exists. 1 is existence, 0 is not.',
+      '1 if a leader is known. Also 1 while the member is asleep or has just woken.',
       flag(engine.mayHaveLeader),
     ),
-    gauge(
-      'etcd_server_is_leader',
-      'Whether or not this member is a leader. 1 if is, 0 otherwise.',
-      flag(engine.role === Role.Leader),
-    ),
-    gauge(
-      'etcd_server_is_learner',
-      'Whether or not this member is a learner. 1 if is, 0 otherwise.',
-      flag(engine.isLearner),
-    ),
+    gauge('etcd_server_is_leader', '1 on the leader.', flag(engine.role === Role.Leader)),
+    gauge('etcd_server_is_learner', '1 on a learner.', flag(engine.isLearner)),
     counter(
       'etcd_server_leader_changes_seen_total',
-      'The number of leader changes seen.',
+      'Leader changes, including the new term after an evicted cluster wakes.',
       counters.leaderChanges,
     ),
     counter(
       'etcd_server_learner_promote_successes',
-      'The total number of successful learner promotions while this member is leader.',
+      'Promotions, counted by the leader.',
       counters.learnersPromoted,
     ),
     counter(
       'etcd_server_heartbeat_send_failures_total',
-      'The total number of leader heartbeat send failures (likely overloaded from slow disk).',
+      'Leader ticks that were more than two heartbeat intervals apart.',
       counters.lateTicks,
     ),
     gauge(
       'etcd_server_quota_backend_bytes',
-      'Current backend storage quota size in bytes.',
+      'The storage quota. Negative if unlimited.',
       quota.bytes,
     ),
     gauge(
       'etcd_debugging_auth_revision',
-      'The current revision of auth store.',
+      'The revision of users, roles and permissions.',
       store.auth.revision,
     ),
   ]
@@ -103,44 +87,28 @@ function serverFamilies(engine: Engine): Family[] {
 function proposalFamilies(engine: Engine): Family[] {
   const { counters, store, reads } = engine
   return [
-    gauge(
-      'etcd_server_proposals_committed_total',
-      'The total number of consensus proposals committed.',
-      engine.commit,
-    ),
-    gauge(
-      'etcd_server_proposals_applied_total',
-      'The total number of consensus proposals applied.',
-      store.appliedIndex,
-    ),
-    gauge(
-      'etcd_server_proposals_pending',
-      'The current number of pending proposals to commit.',
-      engine.writes.size,
-    ),
-    counter(
-      'etcd_server_proposals_failed_total',
-      'The total number of failed proposals seen.',
-      engine.writes.timedOut,
-    ),
+    gauge('etcd_server_proposals_committed_total', 'The commit index.', engine.commit),
+    gauge('etcd_server_proposals_applied_total', 'The applied index.', store.appliedIndex),
+    gauge('etcd_server_proposals_pending', 'Writes waiting at this member.', engine.writes.size),
+    counter('etcd_server_proposals_failed_total', 'Writes that timed out.', engine.writes.timedOut),
     counter(
       'etcd_server_slow_apply_total',
-      'The total number of slow apply requests (likely overloaded from slow disk).',
+      'Entries that took over 100 ms from commit to apply.',
       counters.slowApplies,
     ),
     histogram(
       'etcd_server_apply_duration_seconds',
-      'The latency distributions of v2 apply called by backend.',
+      'Time from commit to apply. Nonzero only for entries that had to wait.',
       bySuccess(counters.applySeconds, (op, success) => ({ version: 'v3', op, success })),
     ),
     counter(
       'etcd_server_slow_read_indexes_total',
-      "The total number of pending read indexes not in sync with leader's or timed out read index requests.",
+      'ReadIndex rounds retried after 500 ms.',
       reads.slow,
     ),
     counter(
       'etcd_server_read_indexes_failed_total',
-      'The total number of failed read indexes seen.',
+      'Reads that timed out waiting for a quorum.',
       reads.failed,
     ),
   ]
@@ -175,16 +143,20 @@ function grpcFamilies({ counters, watches }: Engine): Family[] {
     }),
   )
   return [
-    counter('grpc_server_started_total', 'Total number of RPCs started on the server.', [
-      ...named.map(({ method, labels }) => ({
-        labels,
-        value: counters.calls.get(method)?.calls ?? 0,
-      })),
-      { labels, value: watches.counts.opened },
-    ]),
+    counter(
+      'grpc_server_started_total',
+      'Calls that reached this member. Excludes those that the edge rejected.',
+      [
+        ...named.map(({ method, labels }) => ({
+          labels,
+          value: counters.calls.get(method)?.calls ?? 0,
+        })),
+        { labels, value: watches.counts.opened },
+      ],
+    ),
     counter(
       'grpc_server_handled_total',
-      'Total number of RPCs completed on the server, regardless of success or failure.',
+      'Completed calls. Codes that have not occurred are omitted.',
       named.flatMap(({ method, labels }) =>
         [...(counters.calls.get(method)?.codes ?? [])].map(([code, value]) => ({
           labels: { ...labels, grpc_code: codeName(code) },
@@ -192,35 +164,27 @@ function grpcFamilies({ counters, watches }: Engine): Family[] {
         })),
       ),
     ),
-    counter(
-      'grpc_server_msg_received_total',
-      'Total number of RPC stream messages received on the server.',
-      [
-        { labels, value: watches.counts.received },
-        { labels: keepAlive, value: keepAlives?.calls ?? 0 },
-      ],
-    ),
-    counter(
-      'grpc_server_msg_sent_total',
-      'Total number of gRPC stream messages sent by the server.',
-      [
-        { labels, value: watches.counts.sent },
-        { labels: keepAlive, value: keepAlives?.codes.get(Code.OK) ?? 0 },
-      ],
-    ),
+    counter('grpc_server_msg_received_total', 'Watch and keepalive messages received.', [
+      { labels, value: watches.counts.received },
+      { labels: keepAlive, value: keepAlives?.calls ?? 0 },
+    ]),
+    counter('grpc_server_msg_sent_total', 'Watch and keepalive messages sent.', [
+      { labels, value: watches.counts.sent },
+      { labels: keepAlive, value: keepAlives?.codes.get(Code.OK) ?? 0 },
+    ]),
     histogram(
       'etcd_server_request_duration_seconds',
-      'Response latency distribution in seconds for each type.',
+      'Request latency at this member.',
       bySuccess(durations, (type, success) => ({ type, success })),
     ),
     counter(
       'etcd_network_client_grpc_received_bytes_total',
-      'The total number of bytes received from grpc clients.',
+      'Protobuf bytes received from the edge.',
       counters.receivedBytes,
     ),
     counter(
       'etcd_network_client_grpc_sent_bytes_total',
-      'The total number of bytes sent to grpc clients.',
+      'Protobuf bytes sent to the edge, excluding watches.',
       counters.sentBytes,
     ),
   ]
@@ -228,55 +192,53 @@ function grpcFamilies({ counters, watches }: Engine): Family[] {
 
 function storeFamilies({ store, counters }: Engine, size: number): Family[] {
   return [
-    gauge(
-      'etcd_mvcc_db_total_size_in_bytes',
-      'Total size of the underlying database physically allocated in bytes.',
-      size,
-    ),
-    gauge(
-      'etcd_mvcc_db_total_size_in_use_in_bytes',
-      'Total size of the underlying database logically in use in bytes.',
-      size,
-    ),
+    gauge('etcd_mvcc_db_total_size_in_bytes', 'The database size, excluding free pages.', size),
+    gauge('etcd_mvcc_db_total_size_in_use_in_bytes', 'Always equal to the database size.', size),
     counter(
       'etcd_mvcc_range_total',
-      'Total number of ranges seen by this member.',
+      'Ranges served here, plus those in applied transactions.',
       counters.ranges,
     ),
-    counter('etcd_mvcc_put_total', 'Total number of puts seen by this member.', counters.puts),
+    counter('etcd_mvcc_put_total', 'Puts applied.', counters.puts),
     counter(
       'etcd_mvcc_delete_total',
-      'Total number of deletes seen by this member.',
+      'Delete operations applied. A revoked or expired lease counts once per key.',
       counters.deletes,
     ),
-    counter('etcd_mvcc_txn_total', 'Total number of txns seen by this member.', counters.txns),
+    counter('etcd_mvcc_txn_total', 'Transactions with more than one operation.', counters.txns),
     gauge(
       'etcd_debugging_mvcc_total_put_size_in_bytes',
-      'The total size of put kv pairs seen by this member.',
+      'The total size of applied puts.',
       counters.putBytes,
     ),
     ...(store.keyCount === null
       ? []
-      : [gauge('etcd_debugging_mvcc_keys_total', 'Total number of keys.', store.keyCount)]),
-    gauge('etcd_debugging_mvcc_current_revision', 'The current revision of store.', store.revision),
+      : [
+          gauge(
+            'etcd_debugging_mvcc_keys_total',
+            'Keys that exist at the current revision.',
+            store.keyCount,
+          ),
+        ]),
+    gauge('etcd_debugging_mvcc_current_revision', 'The latest applied revision.', store.revision),
     gauge(
       'etcd_debugging_mvcc_compact_revision',
-      'The revision of the last compaction in store.',
+      'The last compacted revision.',
       store.compactRevision,
     ),
     histogram(
       'etcd_debugging_mvcc_db_compaction_total_duration_milliseconds',
-      'Bucketed histogram of db compaction total duration.',
+      'Duration of physical compaction, including pauses.',
       counters.compactionMs,
     ),
     gauge(
       'etcd_debugging_mvcc_db_compaction_last',
-      'The unix time of the last db compaction. Resets to 0 on start.',
+      'When this member last compacted, in Unix seconds.',
       counters.compactedAt / 1000,
     ),
     counter(
       'etcd_debugging_mvcc_db_compaction_keys_total',
-      'Total number of db keys compacted.',
+      'Versions removed by compaction.',
       store.removedVersions,
     ),
   ]
@@ -285,16 +247,16 @@ function storeFamilies({ store, counters }: Engine, size: number): Family[] {
 function watchFamilies({ watches }: Engine): Family[] {
   const { all, slow } = watches.hub.watcherCounts
   return [
-    gauge('etcd_debugging_mvcc_watch_stream_total', 'Total number of watch streams.', watches.size),
-    gauge('etcd_debugging_mvcc_watcher_total', 'Total number of watchers.', all),
+    gauge('etcd_debugging_mvcc_watch_stream_total', 'Open watch streams.', watches.size),
+    gauge('etcd_debugging_mvcc_watcher_total', 'Active watches.', all),
     gauge(
       'etcd_debugging_mvcc_slow_watcher_total',
-      'Total number of unsynced slow watchers.',
+      'Watches that are catching up or waiting for a slow client.',
       slow,
     ),
     counter(
       'etcd_debugging_mvcc_events_total',
-      'Total number of events sent by this member.',
+      'Events sent, counted once per watch.',
       watches.hub.eventsSent,
     ),
   ]
@@ -302,29 +264,17 @@ function watchFamilies({ watches }: Engine): Family[] {
 
 function leaseFamilies({ counters }: Engine): Family[] {
   return [
-    counter(
-      'etcd_debugging_lease_granted_total',
-      'The total number of granted leases.',
-      counters.leasesGranted,
-    ),
+    counter('etcd_debugging_lease_granted_total', 'Leases granted.', counters.leasesGranted),
     counter(
       'etcd_debugging_lease_revoked_total',
-      'The total number of revoked leases.',
+      'Leases revoked or expired.',
       counters.leasesRevoked,
     ),
-    counter(
-      'etcd_debugging_lease_renewed_total',
-      'The number of renewed leases seen by the leader.',
-      counters.leasesRenewed,
-    ),
-    histogram(
-      'etcd_debugging_lease_ttl_total',
-      'Bucketed histogram of lease TTLs.',
-      counters.leaseTTL,
-    ),
+    counter('etcd_debugging_lease_renewed_total', 'Lease renewals.', counters.leasesRenewed),
+    histogram('etcd_debugging_lease_ttl_total', 'TTLs of granted leases.', counters.leaseTTL),
     counter(
       'etcd_debugging_server_lease_expired_total',
-      'The total number of expired leases.',
+      'Leases that this member expired as leader.',
       counters.leasesExpired,
     ),
   ]

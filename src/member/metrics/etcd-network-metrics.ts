@@ -21,22 +21,22 @@ export function etcdPeerFamilies({ identity, membership, peers }: Engine): Famil
   return [
     gauge(
       'etcd_network_known_peers',
-      'The current number of known peers.',
+      'Known members, including this one.',
       membership.members.map(({ id }) => ({ labels: pair(id), value: 1 })),
     ),
     gauge(
       'etcd_network_active_peers',
-      'The current number of active peer connections.',
+      'Peers with an open stream. A sleeping member has none.',
       peerStats.map(({ info, streaming }) => ({ labels: pair(info.id), value: flag(streaming) })),
     ),
     counter(
       'etcd_network_disconnected_peers_total',
-      'The total number of disconnected peers.',
+      'Broken peer streams. Excludes streams closed for sleep.',
       peerStats.map(({ info, counts }) => ({ labels: pair(info.id), value: counts.disconnects })),
     ),
     counter(
       'etcd_network_peer_sent_bytes_total',
-      'The total number of bytes sent to peers.',
+      'Bytes sent to a peer.',
       peerStats.map(({ info, counts }) => ({
         labels: { To: hex(info.id) },
         value: counts.sentBytes,
@@ -44,7 +44,7 @@ export function etcdPeerFamilies({ identity, membership, peers }: Engine): Famil
     ),
     counter(
       'etcd_network_peer_received_bytes_total',
-      'The total number of bytes received from peers.',
+      'Bytes received from a peer.',
       peerStats.map(({ info, counts }) => ({
         labels: { From: hex(info.id) },
         value: counts.receivedBytes,
@@ -52,7 +52,7 @@ export function etcdPeerFamilies({ identity, membership, peers }: Engine): Famil
     ),
     counter(
       'etcd_network_peer_sent_failures_total',
-      'The total number of send failures from peers.',
+      'Peer requests that got no response.',
       peerStats.map(({ info, counts }) => ({
         labels: { To: hex(info.id) },
         value: counts.failures,
@@ -74,47 +74,47 @@ export function etcdSnapshotFamilies({ catchUp, store }: Engine): Family[] {
   return [
     gauge(
       'etcd_server_snapshot_apply_in_progress_total',
-      '1 if the server is applying the incoming snapshot. 0 if none.',
+      '1 while a Raft snapshot is being applied.',
       flag(store.restoring || store.importing !== null),
     ),
     counter(
       'etcd_network_snapshot_send_success',
-      'Total number of successful snapshot sends',
+      'Raft snapshots sent. Excludes snapshots that clients download.',
       count(sends.peers, 'To', (c) => c.successes),
     ),
     counter(
       'etcd_network_snapshot_send_failures',
-      'Total number of snapshot send failures',
+      'Raft snapshots that failed to send.',
       count(sends.peers, 'To', (c) => c.failures),
     ),
     gauge(
       'etcd_network_snapshot_send_inflights_total',
-      'Total number of inflight snapshot sends',
+      'Raft snapshots being sent.',
       count(sends.peers, 'To', (c) => c.inFlight),
     ),
     histogram(
       'etcd_network_snapshot_send_total_duration_seconds',
-      'Total latency distributions of v3 snapshot sends',
+      'Time to send a Raft snapshot.',
       seconds(sends.peers, 'To'),
     ),
     counter(
       'etcd_network_snapshot_receive_success',
-      'Total number of successful snapshot receives',
+      'Raft snapshots received.',
       count(receives.peers, 'From', (c) => c.successes),
     ),
     counter(
       'etcd_network_snapshot_receive_failures',
-      'Total number of snapshot receive failures',
+      'Raft snapshots that failed to arrive.',
       count(receives.peers, 'From', (c) => c.failures),
     ),
     gauge(
       'etcd_network_snapshot_receive_inflights_total',
-      'Total number of inflight snapshot receives',
+      'Raft snapshots being received.',
       count(receives.peers, 'From', (c) => c.inFlight),
     ),
     histogram(
       'etcd_network_snapshot_receive_total_duration_seconds',
-      'Total latency distributions of v3 snapshot receives',
+      'Time to receive a Raft snapshot.',
       seconds(receives.peers, 'From'),
     ),
   ]

@@ -11,7 +11,7 @@ export function register(program: Command): void {
   const command = program
     .command('defrag')
     .description('Reclaim the storage freed by compaction, one endpoint at a time.')
-    .option('--cluster', 'use all endpoints from the cluster member list')
+    .option('--cluster', 'run on every member')
     .action(async ({ cluster }: { readonly cluster?: boolean }) => {
       for (const { name, client } of await eachEndpoint(command, cluster)) {
         const startedAt = performance.now()

@@ -65,7 +65,7 @@ export function defineDel(command: Command): Command {
       .argument('<key>', 'key, or start of the range')
       .argument('[range_end]', 'end of the range (exclusive)'),
   )
-    .option('--prev-kv', 'print the deleted key-value pairs')
+    .option('--prev-kv', 'also print what was deleted')
     .option('--range', 'delete the range without the 2-second delay')
 }
 

@@ -30,7 +30,7 @@ export function register(program: Command): void {
 
 function define(endpoint: Command, name: string, description: string): Command {
   const command = endpoint.command(name).description(description)
-  return command.option('--cluster', 'use all endpoints from the cluster member list')
+  return command.option('--cluster', 'run on every member')
 }
 
 interface Health {

@@ -81,13 +81,16 @@ export function defineGet(command: Command): Command {
       .argument('[range_end]', 'end of the range (exclusive)'),
   )
     .addOption(
-      new Option('--consistency <l|s>', 'linearizable (l) or serializable (s)').default('l'),
+      new Option(
+        '--consistency <l|s>',
+        'l confirms the read with a quorum, s may be stale',
+      ).default('l'),
     )
     .option('--order <order>', 'sort order: ASCEND or DESCEND')
     .option('--sort-by <column>', 'sort by KEY, VERSION, CREATE, MODIFY or VALUE')
-    .option('--limit <n>', 'maximum number of results', parseInteger)
+    .option('--limit <n>', 'return at most this many keys', parseInteger)
     .option('--rev <revision>', 'read at this revision', parseInteger)
-    .option('--keys-only', 'get only the keys')
+    .option('--keys-only', 'omit the values')
     .option('--count-only', 'get only the number of keys')
     .option('--print-value-only', 'print only the values')
     .option('--min-create-rev <revision>', 'minimum create revision', parseInteger)

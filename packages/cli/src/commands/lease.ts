@@ -121,7 +121,7 @@ function timeToLive(lease: Command): void {
 function list(lease: Command): void {
   const command = lease
     .command('list')
-    .description('List all active leases.')
+    .description('List the IDs of the leases.')
     .action(async () => {
       const call = (await connect(command)).call(LeaseLeases, {})
       const { header, leases } = await orExit(EXIT.badConnection, call)

@@ -40,7 +40,7 @@ export function register(program: Command): void {
   list(member)
   add(member)
   update(member)
-  byId(member, 'remove', 'Remove a member from the cluster.', async (command, ID) => {
+  byId(member, 'remove', 'Remove a member permanently.', async (command, ID) => {
     const response = await (await connect(command)).call(MemberRemove, { ID })
     printChange(command, MemberRemoveResponse, response, `Member ${paddedId(ID)} removed from`)
   })
@@ -105,7 +105,7 @@ function list(member: Command): void {
     .description(
       'List all members. The columns are ID, status, name, peer URLs, client URLs and is learner.',
     )
-    .option('--consistency <l|s>', 'linearizable (l) or serializable (s)', 'l')
+    .option('--consistency <l|s>', 'l confirms the read with a quorum, s may be stale', 'l')
     .action(async ({ consistency }: { readonly consistency: string }) => {
       const client = await connect(command)
       const response = await client.call(MemberList, { linearizable: consistency !== 's' })
@@ -160,7 +160,7 @@ function add(member: Command): void {
     .command('add')
     .description('Add a member to the cluster. Prints the ETCD_* variables to start it with.')
     .argument('<name>')
-    .option('--peer-urls <urls>', 'comma-separated peer URLs of the new member')
+    .option('--peer-urls <urls>', 'where its peers reach it, separated by commas')
     .option('--learner', 'add the member as a non-voting learner')
     .action(async (name: string, options: { readonly peerUrls?: string; learner?: boolean }) => {
       const { learner, peerUrls = '' } = options

@@ -65,8 +65,8 @@ export function definePut(command: Command): Command {
   return command
     .argument('<key>', 'key to set')
     .argument('[value]', 'value to store; put -- before a value that starts with -')
-    .option('--lease <id>', 'lease ID (in hexadecimal) to attach to the key', '0')
-    .option('--prev-kv', 'print the previous key-value pair')
+    .option('--lease <id>', 'delete the key when this lease ends (a hex ID)', '0')
+    .option('--prev-kv', 'also print what the put replaced')
     .option('--ignore-value', "keep the key's current value")
     .option('--ignore-lease', "keep the key's current lease")
 }

@@ -65,7 +65,7 @@ Access and has no password. For other new users, it prompts for one.`),
     .argument('<prefix>', 'a prefix such as shop/, or a single key such as shop/banner')
     .option('--read-only', 'allow only reading')
     .option('--no-password', 'give a new user no password, for API keys or service bindings')
-    .option('--no-interactive', 'read the password from stdin instead of prompting')
+    .option('--no-interactive', 'take the password from stdin, without a prompt')
     .action(async (person: string, prefix: string, options: AllowOptions) => {
       if (person === '' || prefix === '') throw usageError('the user and prefix must not be empty')
       // "shop" is a prefix that lacks its slash, and not a field.
@@ -124,7 +124,7 @@ function add(user: Command): void {
     .command('add')
     .description('Add a user. Prompts for a password if none is given.')
     .argument('<name[:password]>')
-    .option('--no-interactive', 'read the password from stdin instead of prompting')
+    .option('--no-interactive', 'take the password from stdin, without a prompt')
     .option('--new-user-password <password>', 'password for the new user')
     .option(
       '--no-password',
@@ -219,7 +219,7 @@ function passwd(user: Command): void {
     .command('passwd')
     .description('Change the password of a user. Any user can change their own.')
     .argument('<user>')
-    .option('--no-interactive', 'read the password from stdin instead of prompting')
+    .option('--no-interactive', 'take the password from stdin, without a prompt')
     .action(async (name: string, { interactive }: { readonly interactive: boolean }) => {
       const password = await newPassword(name, interactive)
       const request = { name, password, ...(await proofOfOwnership(command, name)) }
@@ -232,7 +232,7 @@ function passwd(user: Command): void {
 function grantRole(user: Command): void {
   const command = user
     .command('grant-role')
-    .description('Grant a role to a user.')
+    .description('Give a user the permissions of a role.')
     .argument('<user>')
     .argument('<role>')
     .action((name: string, role: string) =>
@@ -249,7 +249,7 @@ function grantRole(user: Command): void {
 function revokeRole(user: Command): void {
   const command = user
     .command('revoke-role')
-    .description('Revoke a role from a user.')
+    .description('Take a role away from a user.')
     .argument('<user>')
     .argument('<role>')
     .action((name: string, role: string) =>

@@ -66,8 +66,8 @@ function defineWatch(command: Command): Command {
   return command
     .argument('[key...]', 'key to watch, and an optional range end (exclusive)')
     .option('--prefix', 'watch all keys with this prefix')
-    .option('--rev <revision>', 'revision to start watching from', parseInteger)
-    .option('--prev-kv', 'also print the previous key-value pair')
+    .option('--rev <revision>', 'replay the changes from this revision on', parseInteger)
+    .option('--prev-kv', 'also print what each change replaced')
     .option('--progress-notify', 'print periodic progress notifications')
 }
 
