@@ -1,7 +1,6 @@
 /**
- * Stateless request validation. It runs the same checks in the same order as etcd
- * (server/etcdserver/api/v3rpc/key.go) and throws the same errors. The edge validates each request
- * before forwarding it.
+ * Stateless validation, which the edge runs before it forwards a request. If a request has several
+ * faults, the order of the checks decides its error, which must be the one that etcd returns.
  */
 import { isUtf8 } from '../../base/bytes.ts'
 import { Errors } from '../../errors/index.ts'
@@ -23,12 +22,8 @@ export const bounds = { txnOps: MAX_TXN_OPS, requestBytes: MAX_REQUEST_BYTES }
 export function checkRequest(request: RangeRequest | WriteRequest): void {
   switch (request.kind) {
     case 'txn':
-      checkTxn(request, bounds.txnOps)
-      // The size limit also bounds the cost of the checks that follow.
-      checkSize(request, {
-        ops: Math.max(MAX_NESTED_OPS, 3 * bounds.txnOps),
-        ranges: bounds.txnOps,
-      })
+      // Its limits also bound the cost of the checks that follow.
+      checkTxn(request)
       checkOverlap(request.success)
       checkOverlap(request.failure)
       checkMessage(request)
@@ -38,7 +33,7 @@ export function checkRequest(request: RangeRequest | WriteRequest): void {
       return
     case 'put':
     case 'deleteRange':
-      checkOp(request, 0)
+      checkLeaf(request)
       checkMessage(request)
       return
     case 'rollback':
@@ -65,12 +60,11 @@ function hasNestedMessage({ success, failure }: TxnRequest): boolean {
   return success.some(hasMessage) || failure.some(hasMessage)
 }
 
-function checkOp(op: RequestOp, txnOps: number): void {
+function checkLeaf(op: Exclude<RequestOp, TxnRequest>): void {
   if (op.kind === 'empty') throw Errors.keyNotFound()
   if (op.kind === 'range') checkRange(op)
   else if (op.kind === 'put') checkPut(op)
-  else if (op.kind === 'deleteRange') checkKey(op.key)
-  else checkTxn(op, txnOps)
+  else checkKey(op.key)
 }
 
 function checkKey(key: Uint8Array): void {
@@ -90,28 +84,32 @@ function checkPut(r: PutRequest): void {
 }
 
 /**
- * Checks the operation limit. Only the longest of the compare, success and failure lists counts
- * toward it. Nested transactions must fit in what is left.
+ * Checks each part of a transaction, in the order of the request, and three limits:
+ * - The width of a transaction: its longest list, plus the width of the one that contains it.
+ * - The total number of compares and operations.
+ * - The total number of range compares. Each scans its range, and blocks writes while it runs.
  */
-function checkTxn(txn: TxnRequest, maxOps: number): void {
-  const ops = Math.max(txn.compare.length, txn.success.length, txn.failure.length)
-  if (ops > maxOps) throw Errors.tooManyOps()
-  for (const compare of txn.compare) checkKey(compare.key)
-  for (const op of txn.success) checkOp(op, maxOps - ops)
-  for (const op of txn.failure) checkOp(op, maxOps - ops)
-}
-
-/**
- * Limits the total cost of a request. This is needed because a range compare scans every key in the
- * range and blocks writes while it runs. Nested transactions draw from the same `remaining` budget.
- */
-function checkSize(txn: TxnRequest, remaining: { ops: number; ranges: number }): void {
-  const { compare, success, failure } = txn
-  remaining.ops -= compare.length + success.length + failure.length
-  remaining.ranges -= compare.filter(({ rangeEnd }) => rangeEnd.length > 0).length
-  if (remaining.ops < 0 || remaining.ranges < 0) throw Errors.tooManyOps()
-  for (const ops of [success, failure])
-    for (const op of ops) if (op.kind === 'txn') checkSize(op, remaining)
+function checkTxn(root: TxnRequest): void {
+  const total = { parts: 0, ranges: 0 }
+  const pending: [op: RequestOp, outerWidth: number][] = [[root, 0]]
+  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
+    const [op, outerWidth] = next
+    if (op.kind !== 'txn') {
+      checkLeaf(op)
+      continue
+    }
+    const { compare, success, failure } = op
+    const width = outerWidth + Math.max(compare.length, success.length, failure.length)
+    if (width > bounds.txnOps) throw Errors.tooManyOps()
+    total.parts += compare.length + success.length + failure.length
+    for (const { key, rangeEnd } of compare) {
+      checkKey(key)
+      if (rangeEnd.length > 0) total.ranges++
+    }
+    for (const inner of [...success, ...failure].reverse()) pending.push([inner, width])
+  }
+  if (total.parts > Math.max(MAX_NESTED_OPS, 3 * bounds.txnOps) || total.ranges > bounds.txnOps)
+    throw Errors.tooManyOps()
 }
 
 /** The keys that a list of operations may write, in any of its nested branches. */

@@ -1,8 +1,7 @@
 /**
  * Plans a transaction before executing any of it. First, all compares, including those in nested
  * transactions, are evaluated against the state before the transaction. Then etcd's checks run on
- * the chosen branches. Once these checks pass, execution cannot fail (etcd
- * server/etcdserver/txn/txn.go).
+ * the chosen branches. Once these checks pass, execution cannot fail.
  */
 
 import { compareBytes, EMPTY } from '../../base/bytes.ts'
@@ -28,21 +27,21 @@ import { isVisibleAt, type ReadPoint } from '../tables/versions.ts'
 /** An operation other than a nested transaction or an empty one. */
 export type LeafOp = RangeRequest | PutRequest | DeleteRangeRequest
 
-/**
- * Returns the branches that a transaction takes at `at`, in depth-first pre-order (etcd's
- * compareToPath).
- */
+/** Returns whether each transaction that runs succeeds at `at`, in the order of the request. */
 export function* chooseBranches(
   store: StoreState,
-  txn: TxnRequest,
+  root: TxnRequest,
   at: ReadPoint,
   budget: Budget,
-  branches: boolean[] = [],
 ): Work<readonly boolean[]> {
-  const succeeded = yield* comparesHold(store, txn.compare, at, budget)
-  branches.push(succeeded)
-  for (const op of succeeded ? txn.success : txn.failure)
-    if (op.kind === 'txn') yield* chooseBranches(store, op, at, budget, branches)
+  const branches: boolean[] = []
+  const pending = [root]
+  for (let txn = pending.pop(); txn !== undefined; txn = pending.pop()) {
+    let holds = true
+    for (const compare of txn.compare) holds &&= yield* compareHolds(store, compare, at, budget)
+    branches.push(holds)
+    pending.push(...(holds ? txn.success : txn.failure).filter((op) => op.kind === 'txn').reverse())
+  }
   return branches
 }
 
@@ -58,17 +57,6 @@ export function leafOps(txn: TxnRequest, branches: readonly boolean[]): LeafOp[]
   }
   walk(txn)
   return leaves
-}
-
-function* comparesHold(
-  store: StoreState,
-  compares: readonly Compare[],
-  at: ReadPoint,
-  budget: Budget,
-): Work<boolean> {
-  for (const compare of compares)
-    if (!(yield* compareHolds(store, compare, at, budget))) return false
-  return true
 }
 
 function* compareHolds(
@@ -124,49 +112,37 @@ function hasOtherSize(store: StoreState, { key, operand }: Compare, at: ReadPoin
   return newest.size !== (operand instanceof Uint8Array ? operand.length : 0)
 }
 
-function versionHolds(c: Compare, version: Version | null): boolean {
-  let order = 0
-  switch (c.target) {
-    case CompareTarget.Value:
-      order = compareBytes(
-        version?.value ?? EMPTY,
-        c.operand instanceof Uint8Array ? c.operand : EMPTY,
-      )
-      break
-    case CompareTarget.Version:
-      order = compareNumbers(BigInt(version?.version ?? 0), c.operand)
-      break
-    case CompareTarget.Create:
-      order = compareNumbers(BigInt(version?.createRev ?? 0), c.operand)
-      break
-    case CompareTarget.Mod:
-      order = compareNumbers(BigInt(version?.rev ?? 0), c.operand)
-      break
-    case CompareTarget.Lease:
-      order = compareNumbers(version?.lease ?? NO_LEASE, c.operand)
-      break
-  }
-  switch (c.result) {
-    case CompareResult.Equal:
-      return order === 0
-    case CompareResult.NotEqual:
-      return order !== 0
-    case CompareResult.Greater:
-      return order > 0
-    case CompareResult.Less:
-      return order < 0
-    default:
-      return true
-  }
+/** The property of a version that each numeric target names. */
+const NUMERIC_TARGETS: Readonly<Record<number, 'version' | 'createRev' | 'rev' | 'lease'>> = {
+  [CompareTarget.Version]: 'version',
+  [CompareTarget.Create]: 'createRev',
+  [CompareTarget.Mod]: 'rev',
+  [CompareTarget.Lease]: 'lease',
 }
 
-function compareNumbers(a: bigint, b: bigint | Uint8Array): number {
-  const operand = typeof b === 'bigint' ? b : 0n
-  return a < operand ? -1 : a > operand ? 1 : 0
+/** The signs of `difference` that make each operator fail. An unknown operator never fails. */
+const FAILING_SIGNS: Readonly<Record<number, readonly number[]>> = {
+  [CompareResult.Equal]: [-1, 1],
+  [CompareResult.NotEqual]: [0],
+  [CompareResult.Greater]: [-1, 0],
+  [CompareResult.Less]: [0, 1],
+}
+
+function versionHolds(c: Compare, version: Version | null): boolean {
+  return !FAILING_SIGNS[c.result]?.includes(Math.sign(difference(c, version)))
+}
+
+/** Returns a positive number if the target exceeds the operand. An unknown target equals it. */
+function difference({ target, operand }: Compare, version: Version | null): number {
+  const isNumber = typeof operand === 'bigint'
+  if (target === CompareTarget.Value)
+    return compareBytes(version?.value ?? EMPTY, isNumber ? EMPTY : operand)
+  const property = NUMERIC_TARGETS[target]
+  return property ? Number(BigInt(version?.[property] ?? 0) - (isNumber ? operand : 0n)) : 0
 }
 
 /**
- * Validates a transaction's operations, like etcd's checkTxn. Returns the first error, or `Ok`.
+ * Validates a transaction's operations. Returns the first error, or `Ok`.
  * `current` is the revision before the transaction.
  */
 export function checkLeaves(
@@ -195,8 +171,8 @@ function checkRange(op: RangeRequest, current: Revision, compacted: Revision): R
 }
 
 /**
- * Validates a put, like etcd's checkPut. It checks the lease first. If ignore_value or ignore_lease
- * is set, it then checks that the key exists.
+ * Validates a put. Its lease must exist, and so must its key if ignore_value or ignore_lease is
+ * set. If both are missing, etcd reports the lease.
  */
 export function checkPutPreconditions(store: StoreState, op: PutRequest, at: ReadPoint): Result {
   if (op.lease !== NO_LEASE && findLease(store.sql, op.lease) === null) return Result.LeaseNotFound

@@ -1,4 +1,4 @@
-/** Parses integers as protojson does. */
+/** Parses the integers of ProtoJSON. */
 import { Kind } from './schema.ts'
 
 /** The minimum and maximum of each integer kind. */
@@ -9,35 +9,24 @@ export const INT_RANGE: Readonly<Partial<Record<Kind, readonly [bigint, bigint]>
   [Kind.enum]: [-(2n ** 31n), 2n ** 31n - 1n],
 }
 
+/** A JSON number. As in etcd, any text may follow it, unless that could be part of a number. */
+const NUMBER = /^(-?)(0|[1-9]\d*)(?:\.(\d+))?(?:[eE]([+-]?\d+))?(?![-+.\w])/
+/** The length of the largest 64-bit integer. etcd also rejects an exponent above this. */
+const MAX_DIGITS = 20
+
 /**
- * Parses the JSON number at the start of `text`. Returns null if it is not an integer. Forms such
- * as `1.0`, `1e3` and `10e-1` count as integers. As in Go's parser, trailing text is ignored unless
- * it could be part of the number.
+ * Parses the JSON number at the start of `text`, in any notation, such as `1.0`, `1e3` or `10e-1`.
+ * Returns null if it is not an integer, or is too long.
  */
 export function parseInteger(text: string): bigint | null {
-  const m = /^(-?)(0|[1-9]\d*)(?:\.(\d+))?(?:[eE]([+-]?\d+))?(?![-+._0-9A-Za-z])/.exec(text)
-  if (m === null) return null
-  const whole = m[2] === '0' ? '' : (m[2] ?? '')
-  const fraction = trimTrailingZeros(m[3] ?? '')
-  if (whole === '' && fraction === '') return 0n
-  const exponent = Number(m[4] ?? 0)
-  if (Math.abs(exponent) > 0x7fffffff) return null
-  let digits: string
-  if (exponent >= 0) {
-    if (fraction.length > exponent || whole.length + exponent > 20) return null
-    digits = whole + fraction + '0'.repeat(exponent - fraction.length)
-  } else {
-    const point = whole.length + exponent
-    if (fraction !== '' || point < 0 || point > 20 || /[^0]/.test(whole.slice(point))) return null
-    digits = whole.slice(0, point)
-  }
-  const value = BigInt(digits)
-  return m[1] === '-' ? -value : value
-}
-
-/** Removes trailing zeros. A regular expression would backtrack on a long run of zeros. */
-function trimTrailingZeros(digits: string): string {
-  let end = digits.length
-  while (digits[end - 1] === '0') end--
-  return digits.slice(0, end)
+  const [, sign, whole, fraction = '', exponent = 0] = NUMBER.exec(text) ?? []
+  if (whole === undefined) return null
+  const digits = whole + fraction
+  const start = digits.search(/[1-9]/)
+  if (start < 0) return 0n
+  // The exponent moves the decimal point. Only zeros may follow its new position.
+  const point = whole.length + Number(exponent)
+  if (/[1-9]/.test(digits.slice(Math.max(0, point)))) return null
+  if (Math.max(point - start, Number(exponent)) > MAX_DIGITS) return null
+  return BigInt(sign + digits.padEnd(point, '0').slice(start, point))
 }
