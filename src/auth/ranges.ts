@@ -1,11 +1,14 @@
 /**
  * Merges the permissions of all of a user's roles into the key intervals that the user may read and
- * write (etcd server/auth/range_perm_cache.go).
+ * write.
  */
 
-import { compareBytes, successor } from '../base/bytes.ts'
+import { compareBytes, equalBytes, successor } from '../base/bytes.ts'
+import { INVERTED_RANGE_FORMAT } from '../version.ts'
 import { type Interval, IntervalTree } from './tree.ts'
 import { type Permission, PermissionType } from './types.ts'
+
+type KeyRange = Pick<Permission, 'key' | 'rangeEnd'>
 
 /** The key intervals for one permission type (read or write). */
 export interface Intervals {
@@ -30,9 +33,24 @@ function intervalEnd(key: Uint8Array, rangeEnd: Uint8Array): Uint8Array | null {
 }
 
 /** Reports whether a permission starts at a valid key and covers at least that key. */
-export function isGrantable({ key, rangeEnd }: Pick<Permission, 'key' | 'rangeEnd'>): boolean {
+export function isGrantable({ key, rangeEnd }: KeyRange): boolean {
   const end = intervalEnd(key, rangeEnd)
   return key.length > 0 && (end === null || compareBytes(key, end) < 0)
+}
+
+export function isSameRange(a: KeyRange, b: KeyRange): boolean {
+  return equalBytes(a.key, b.key) && equalBytes(a.rangeEnd, b.rangeEnd)
+}
+
+/**
+ * Returns a role's permissions after a grant, in the order that etcd lists them: by key, and then
+ * by age. Of those that start at the same key, a grant can replace only the oldest.
+ */
+export function withPermission(all: readonly Permission[], granted: Permission): Permission[] {
+  const byKey = (a: Permission, b: Permission): number => compareBytes(a.key, b.key)
+  const oldest = all.find((each) => byKey(each, granted) >= 0)
+  if (!oldest || !isSameRange(oldest, granted)) return [...all, granted].sort(byKey)
+  return all.map((each) => (each === oldest ? granted : each))
 }
 
 function merge(permissions: readonly Permission[]): Intervals {
@@ -60,11 +78,15 @@ export function mergePermissions(permissions: readonly Permission[]): MergedPerm
   return { read: mergeType(PermissionType.Read), write: mergeType(PermissionType.Write) }
 }
 
-/** Reports whether a single interval contains the whole range. */
-export function contains(intervals: Intervals, key: Uint8Array, rangeEnd: Uint8Array): boolean {
+/** Reports whether a single interval contains the whole range, or the start of an empty one. */
+export function contains(
+  intervals: Intervals,
+  key: Uint8Array,
+  rangeEnd: Uint8Array,
+  format = INVERTED_RANGE_FORMAT,
+): boolean {
   const end = intervalEnd(key, rangeEnd)
-  if (end !== null && compareBytes(end, key) < 0) {
-    // The range is inverted. In etcd, the result then depends on the shape of the interval tree.
+  if (format < INVERTED_RANGE_FORMAT && end !== null && compareBytes(end, key) < 0) {
     intervals.tree ??= new IntervalTree(intervals.granted)
     return intervals.tree.matchesInverted(key, end)
   }

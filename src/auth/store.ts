@@ -1,5 +1,5 @@
 import type { ApiKeyParts } from '../base/api-key.ts'
-import { compareBytes, EMPTY, equalBytes } from '../base/bytes.ts'
+import { compareBytes, EMPTY } from '../base/bytes.ts'
 import { failInvariant } from '../base/invariant.ts'
 import { AUTH_CACHED_USERS, AUTH_ROW_BYTES } from '../limits.ts'
 import type { Sql } from '../ports.ts'
@@ -10,8 +10,10 @@ import {
   firstKeyFrom,
   intervalAt,
   isGrantable,
+  isSameRange,
   type MergedPermissions,
   mergePermissions,
+  withPermission,
 } from './ranges.ts'
 import { AuthResult } from './results.ts'
 import {
@@ -58,7 +60,7 @@ interface CachedUser {
 }
 
 /**
- * The auth store. It performs the same checks in the same order as etcd (server/auth/store.go).
+ * The auth store. A request that has several faults gets the same error as in etcd.
  * SQLite is the source of truth, and users are cached until the auth revision changes. While auth
  * is disabled, permission checks only read the `enabled` flag.
  */
@@ -117,12 +119,13 @@ export class Auth {
     return listRoles(this.#sql)
   }
 
-  /** Checks that the principal may read or write every key in a range (etcd's isOpPermitted). */
+  /** Checks that the principal may read or write a range. Apply passes its entry's `format`. */
   checkRange(
     principal: Principal,
     key: Uint8Array,
     rangeEnd: Uint8Array,
     type: 'read' | 'write',
+    format?: number,
   ): AuthResult {
     if (!this.enabled) return AuthResult.Ok
     if (principal.revision === 0) return AuthResult.UserEmpty
@@ -130,7 +133,7 @@ export class Auth {
     const cachedUser = this.#find(principal.user)
     if (cachedUser === null) return AuthResult.PermissionDenied
     if (cachedUser.user.roles.includes(ROOT)) return AuthResult.Ok
-    return contains(this.#permissionsOf(cachedUser)[type], key, rangeEnd)
+    return contains(this.#permissionsOf(cachedUser)[type], key, rangeEnd, format)
       ? AuthResult.Ok
       : AuthResult.PermissionDenied
   }
@@ -370,21 +373,9 @@ export class Auth {
   #roleGrantPermission({ role, permission }: AuthOp & { kind: 'roleGrantPermission' }): AuthResult {
     if (permission === null) return AuthResult.PermissionNotGiven
     if (!isGrantable(permission)) return AuthResult.InvalidManagement
-    const permissions = readRole(this.#sql, role)
-    if (permissions === null) return AuthResult.RoleNotFound
-    // If the role has several ranges that start at this key, compare only the first, as etcd does.
-    const at = permissions.findIndex((p) => compareBytes(p.key, permission.key) >= 0)
-    const existing = permissions[at]
-    if (
-      existing !== undefined &&
-      equalBytes(existing.key, permission.key) &&
-      equalBytes(existing.rangeEnd, permission.rangeEnd)
-    ) {
-      permissions[at] = permission
-    } else {
-      permissions.push(permission)
-      permissions.sort((a, b) => compareBytes(a.key, b.key))
-    }
+    const before = readRole(this.#sql, role)
+    if (before === null) return AuthResult.RoleNotFound
+    const permissions = withPermission(before, permission)
     if (!fitsInRow(encodeRoleRow(role, permissions))) return AuthResult.TooLarge
     writeRole(this.#sql, role, permissions)
     return this.#bumpRevision()
@@ -393,9 +384,7 @@ export class Auth {
   #roleRevokePermission(role: string, key: Uint8Array, rangeEnd: Uint8Array): AuthResult {
     const permissions = readRole(this.#sql, role)
     if (permissions === null) return AuthResult.RoleNotFound
-    const remaining = permissions.filter(
-      (p) => !equalBytes(p.key, key) || !equalBytes(p.rangeEnd, rangeEnd),
-    )
+    const remaining = permissions.filter((p) => !isSameRange(p, { key, rangeEnd }))
     if (remaining.length === permissions.length) return AuthResult.PermissionNotGranted
     writeRole(this.#sql, role, remaining)
     return this.#bumpRevision()

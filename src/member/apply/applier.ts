@@ -248,7 +248,7 @@ export class Applier {
       batch.skip(index, null)
       const permission = isStateRequest(request)
         ? AuthResult.Ok
-        : permitsRequest(this.#store, principal, request)
+        : permitsRequest(this.#store, principal, request, logged.format)
       return { kind: 'duplicate', index, id, request, recent, permission }
     }
     if (!isContinuation && since > 0 && !this.#store.canDeduplicate(since)) {
@@ -276,7 +276,7 @@ export class Applier {
     }
     const permission = isContinuation
       ? AuthResult.Ok
-      : permitsRequest(this.#store, principal, request)
+      : permitsRequest(this.#store, principal, request, logged.format)
     const outcome = this.#write(batch, index, logged, request, permission)
     return outcome && { kind: 'write', index, id, request, user: principal.user, outcome }
   }
