@@ -122,14 +122,19 @@ test('a watch that gets no response over a binding tries twice, and fails at the
 })
 
 test.each([
-  ['never opens', 5000, () => {}],
+  ['never opens', 1000, () => {}],
   ['cannot be created', 0, () => JSON.parse('')],
 ])('a watch uses a POST if its WebSocket %s', async (_, ms, onCreate) => {
   const WebSocket = class extends EventTarget {
     created = onCreate()
     close() {}
   } as never
-  using q = connect({ ...VIA_POST, WebSocket, fetch: async () => new Response(CREATED) })
+  using q = connect({
+    ...VIA_POST,
+    timeout: 3000,
+    WebSocket,
+    fetch: async () => new Response(CREATED),
+  })
   const startedAt = q.watch('a').then(now)
   await advanceTo(6000)
   expect(await startedAt).toBe(ms)

@@ -282,7 +282,7 @@ export class Caller {
       listener.onEnd(signal.aborted ? cancellationError(signal.reason) : toError(thrown))
       return { send: undefined, close: () => {}, shouldRetry }
     }
-    const stream = transport.open(rpc, first, { token }, listener)
+    const stream = transport.open(rpc, first, { token, openMs: this.timeout / 3 }, listener)
     // Close the stream directly on abort or client close. Its consumer cannot be relied on to do
     // so, because it may be busy or may have stopped reading.
     const close = (): void => {

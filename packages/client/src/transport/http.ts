@@ -16,7 +16,7 @@ import {
 } from './gateway-response.ts'
 import { fromJSON, toJSON } from './json.ts'
 import { openStream, type Platform } from './streams.ts'
-import type { CallContext, Listener, Stream, Transport } from './transport.ts'
+import type { CallContext, Listener, Stream, StreamContext, Transport } from './transport.ts'
 
 /**
  * Matches the connection errors of each supported runtime. After one of these errors, the request
@@ -84,7 +84,7 @@ export class HTTPTransport implements Transport {
   open<Request, Response>(
     rpc: Rpc<Request, Response>,
     first: Input<Request>,
-    { token }: Pick<CallContext, 'token'>,
+    { token, openMs }: StreamContext,
     listener: Listener<Response>,
   ): Stream<Request> {
     const headers = buildHeaders({ token }, false)
@@ -96,6 +96,7 @@ export class HTTPTransport implements Transport {
       platform: this.#platform,
       token,
       headers,
+      openMs,
       heartbeat: this.#heartbeat,
       isQuorate: (signal) => this.supportsRequestIds(signal),
     })

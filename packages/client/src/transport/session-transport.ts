@@ -10,7 +10,7 @@ import { isWorker } from './caller.ts'
 import type { HTTPTransport } from './http.ts'
 import { Session } from './session.ts'
 import type { Platform } from './streams.ts'
-import type { CallContext, Listener, Stream, Transport } from './transport.ts'
+import type { CallContext, Listener, Stream, StreamContext, Transport } from './transport.ts'
 
 /** The delay before retrying a session that failed to open, in milliseconds. Doubles each time. */
 const FIRST_RETRY_MS = 500
@@ -49,7 +49,7 @@ export class SessionTransport implements Transport {
   open<Request, Response>(
     rpc: Rpc<Request, Response>,
     first: Input<Request>,
-    context: Pick<CallContext, 'token'>,
+    context: StreamContext,
     listener: Listener<Response>,
   ): Stream<Request> {
     void this.#ensureSession(context.token)

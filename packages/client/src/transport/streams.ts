@@ -7,13 +7,11 @@ import { QuorateError, toError } from '../base/errors.ts'
 import type { Input, Rpc } from '../base/wire.ts'
 import { errorFromBody, parseBody } from './gateway-response.ts'
 import { fromJSON, toJSON } from './json.ts'
-import type { Listener, Stream } from './transport.ts'
+import type { Listener, Stream, StreamContext } from './transport.ts'
 import { startWatchdog } from './watchdog.ts'
 
 /** A watch request that etcd replies to immediately, used as a ping. */
 const PROGRESS_REQUEST = '{"progress_request":{}}'
-/** How long a WebSocket may take to open before the stream uses a POST, in milliseconds. */
-const OPEN_MS = 5000
 
 /** Optional replacements for the global `fetch` and `WebSocket`. */
 export interface Platform {
@@ -22,10 +20,9 @@ export interface Platform {
 }
 
 /** The destination of a stream. */
-interface Destination {
+interface Destination extends StreamContext {
   readonly url: string
   readonly platform: Platform
-  readonly token: string | undefined
   readonly headers: Readonly<Record<string, string>>
   /** How long the stream may be silent before the server is pinged, in milliseconds. */
   readonly heartbeat: number
@@ -116,7 +113,7 @@ function openSocket(options: ChannelOptions): Channel {
       () => {},
     )
   }
-  const watchdog = startWatchdog(heartbeat, ping, () => end('the stream timed out'), OPEN_MS)
+  const watchdog = startWatchdog(heartbeat, ping, () => end('the stream timed out'), options.openMs)
   socket.addEventListener('open', () => {
     watchdog.reset()
     for (const text of queued ?? []) socket.send(text)

@@ -21,6 +21,11 @@ export interface CallContext {
   readonly onBegin?: () => void
 }
 
+export interface StreamContext extends Pick<CallContext, 'token'> {
+  /** How long a WebSocket may take to open before the stream uses a POST, in milliseconds. */
+  readonly openMs: number
+}
+
 /** Receives the messages of a stream. No method is called after `onEnd`. */
 export interface Listener<Response> {
   /** Called when part of a message has arrived. */
@@ -53,7 +58,7 @@ export interface Transport {
   open<Request, Response>(
     rpc: Rpc<Request, Response>,
     first: Input<Request>,
-    context: Pick<CallContext, 'token'>,
+    context: StreamContext,
     listener: Listener<Response>,
   ): Stream<Request>
 
