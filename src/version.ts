@@ -30,6 +30,12 @@ export const FIRST_RELEASE_BY_FORMAT: ReadonlyMap<number, string> = new Map([
 export const ROLLOUT_FORMAT = 6
 
 /**
+ * The first cluster format in which the results of rollouts are outside their prefix, and apply
+ * rejects a promotion after an API key of its starter has been revoked.
+ */
+export const ROLLOUT_RULES_FORMAT = 7
+
+/**
  * The oldest cluster format that this version runs in. A cluster that started in an older one still
  * has rows and log entries from that time, so they remain readable.
  */

@@ -75,7 +75,7 @@ export const FIELDS: Readonly<Record<string, string>> = {
     'The signals that do not count as harm: `errors`, `4xx`, `redirects`, `latency` or `traffic`.',
   'StartRolloutRequest.guarded': 'Fail unless each field has the `mod_revision` of its change.',
   'StartRolloutRequest.companion':
-    'Another key that the promotion puts, if it still has this `mod_revision`.',
+    'The key `_quorate/pushes/PREFIX`, to put on promotion if it still has this `mod_revision`.',
   'EndRolloutRequest.promote': 'Store the changes, instead of aborting.',
   'GetRolloutRequest.serializable': 'Do not wake the cluster. The response may be out of date.',
   'GetRolloutResponse.rollout': 'The running rollout, or else the last one.',
@@ -89,6 +89,10 @@ export const FIELDS: Readonly<Record<string, string>> = {
     'The newest revision to return. If 0, the latest revision is used.',
   'HistoryRequest.limit': 'The maximum number of revisions to return. If 0, the limit is 100.',
   'HistoryRequest.keys_only': 'Omit values and previous key-value pairs.',
+  'HistoryRequest.rollouts_only': 'For the range of a prefix: list only the ends of its rollouts.',
+  'RevisionChanges.rollouts': 'The rollouts that ended, if their whole prefix is in the range.',
+  'Rollout.hashes': 'After the end, a hash of each new value.',
+  'Rollout.overridden': 'In a history, whether a direct change ended it.',
   'HistoryResponse.next_revision':
     'The `max_revision` of the next page, or 0 after the last page. A page can be short or empty even if more follow.',
   'HistoryResponse.compact_revision':

@@ -175,7 +175,7 @@ export const FIXED = {
   ],
   reservedKey: [
     Code.InvalidArgument,
-    'quorate: only the cluster writes keys in a folder named ".rollout": use another key, or start the rollout with a current client',
+    'quorate: keys in a folder named ".rollout" are reserved: use another key',
   ],
   apiKeyExists: [
     Code.FailedPrecondition,

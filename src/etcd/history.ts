@@ -15,7 +15,9 @@ function clamp(n: bigint): number {
   return Math.max(-Number.MAX_SAFE_INTEGER, Math.min(Number.MAX_SAFE_INTEGER, Number(n)))
 }
 
-export function decodeHistory(body: Uint8Array): HistoryRequest {
+export function decodeHistory(
+  body: Uint8Array,
+): HistoryRequest & { readonly rolloutsOnly: boolean } {
   const request = decode('HistoryRequest', body)
   return { ...request, maxRevision: clamp(request.maxRevision), limit: clamp(request.limit) }
 }

@@ -3,7 +3,7 @@
  * synchronous, and writes run in the caller's transaction.
  */
 export { decodeCursor, encodeCursor } from './model/cursor.ts'
-export { inSpan, rolloutKeyName, spanOf } from './model/keys.ts'
+export { byteString, inSpan, type KeySelection, rolloutKeyName, spanOf } from './model/keys.ts'
 export { HISTORY_ROW_BYTES } from './model/limits.ts'
 export { NO_LINKS } from './model/older-versions.ts'
 export { rangeRequest } from './model/range-defaults.ts'
@@ -50,3 +50,4 @@ export type { Batch } from './write/batch.ts'
 export type { FollowUp } from './write/execute.ts'
 export type { KeyBounds } from './write/key-bounds.ts'
 export { leafOps } from './write/plan.ts'
+export { RESULT_SPAN } from './write/rollback.ts'

@@ -1,12 +1,17 @@
 /**
- * The result of a rollout, as `<prefix>.rollout/last` stores it in JSON. Apply writes it, so a
- * change to its layout needs a new cluster format.
+ * The result of a rollout, as it is stored in JSON. Apply writes it, so a change to its layout needs
+ * a new cluster format. Only members parse it. Clients receive it as a Rollout message.
  */
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex } from '@noble/hashes/utils.js'
 import type { GroupFigures } from './types.ts'
 
-export const RESULT_KEY = '.rollout/last'
+/** The last result of the prefix `shop/` is the value of `_quorate/rollouts/shop/`. */
+export const RESULT_KEY_PREFIX = '_quorate/rollouts/'
+/** In cluster format 6, it is the value of `shop/.rollout/last`. */
+export const OLD_RESULT_KEY = '.rollout/last'
+/** The record of a prefix's last `config push`. A promotion can write it, but no other extra key. */
+export const PUSH_KEY_PREFIX = '_quorate/pushes/'
 
 export interface RolloutResult {
   readonly id: number
@@ -29,8 +34,15 @@ export interface RolloutResult {
   readonly control?: GroupFigures | undefined
 }
 
+/** Returns the prefix whose result a key holds, or null for any other key. */
+export function prefixOfResult(key: string): string | null {
+  if (`/${key}`.endsWith(`/${OLD_RESULT_KEY}`)) return key.slice(0, -OLD_RESULT_KEY.length)
+  const isResult = key.startsWith(RESULT_KEY_PREFIX) && key.endsWith('/')
+  return isResult ? key.slice(RESULT_KEY_PREFIX.length) : null
+}
+
 export function isResultKey(key: string): boolean {
-  return `/${key}`.endsWith(`/${RESULT_KEY}`)
+  return prefixOfResult(key) !== null
 }
 
 /** Identifies a field's new value. A field that is reset has no bytes. */

@@ -16,6 +16,7 @@ import { addMember, call, eventually, RESPONSE_MS } from './api.ts'
 import { everywhere, type Layout, MEMBERS, type MemberName, MixedDeployment } from './deployment.ts'
 import { checkHistoryAfterFinalize, writeOldValue } from './history.ts'
 import { recordedReleases } from './releases.ts'
+import { endRollouts, listResults, promoteRollout, startRollout } from './rollouts.ts'
 import { Workload } from './workload.ts'
 
 /** The output of `quorate upgrade status --json`. */
@@ -58,6 +59,9 @@ await step('old release', async () => {
   workload = await Workload.start(deployment, seed)
   await createCluster('created-by-old')
   oldRevision = await writeOldValue(historyUrl())
+  await startRollout(historyUrl(), 'spanning/')
+  await promoteRollout(historyUrl(), 'spanning/', old.format)
+  await startRollout(historyUrl(), 'spanning/')
   await checkPhase('finalized', 'old')
 })
 await step('new edge, old members', async () => {
@@ -102,7 +106,10 @@ await step('an API key can be created', async () => {
   await call(historyUrl(), '/v3/auth/user/add', { name: 'ci', options: { no_password: true } })
   await eventually(createApiKey)
 })
-await step('a rollout can start', () => eventually(startRollout))
+await step('a rollout from the old release is promoted, and both results are listed', async () => {
+  await promoteRollout(historyUrl(), 'spanning/', deployment.builds.new.format)
+  assert.deepEqual(await listResults(historyUrl(), 'spanning/'), ['PROMOTED', 'PROMOTED'])
+})
 await step('old code rejects the finalized data', async () => {
   await deployment.deploy(everywhere('old'))
   await checkRejected()
@@ -144,11 +151,6 @@ function createApiKey(): Promise<unknown> {
   )
 }
 
-function startRollout(): Promise<unknown> {
-  const request = { prefix: btoa(`${randomUUID()}/`), changes: [{ field: 'sale' }] }
-  return post(historyUrl(), '/v3/rollout/start', request, RESPONSE_MS)
-}
-
 /** The history is checked in a named cluster, where the workload's checker does not see it. */
 function historyUrl(): string {
   return `${deployment.url}/clusters/created-by-old`
@@ -161,8 +163,9 @@ async function createCluster(name: string): Promise<void> {
 
 /** Checks the workload and the status. `formatOf` is the version whose format must be in use. */
 async function checkPhase(state: string, formatOf: 'old' | 'new'): Promise<void> {
-  await workload.checkPhase(namedClusters)
   const { builds, layout } = deployment
+  await endRollouts(historyUrl(), builds[formatOf].format)
+  await workload.checkPhase(namedClusters)
   const { clusters } = await eventually(readStatus)
   assert.deepEqual(
     clusters.map(({ cluster }) => cluster).sort(),

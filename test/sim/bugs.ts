@@ -1085,8 +1085,8 @@ export const BUGS: readonly Bug[] = [
     'let a rollout outlive a delete of its absent field',
     300,
     'member/apply/rollouts.ts',
-    "if (op.kind !== 'deleteRange' && op.kind !== 'rollback') return []",
-    "if (op.kind !== 'rollback') return []",
+    "op.kind !== 'deleteRange' && op.kind !== 'rollback'",
+    "op.kind !== 'rollback'",
   ),
   bugIn(
     'settle',

@@ -122,6 +122,12 @@ const ATTACKS: Readonly<Record<string, (q: Client, week: Week) => Promise<unknow
   rollback: async (q) => q.rollback({ prefix: 'shop/' }, (await q.put('blog/a', '')).revision - 1n),
   schema: (q) => q.delete('_quorate/schemas/shop/'),
   'push record': (q) => q.delete('_quorate/pushes/shop/'),
+  'forged result': (q) => q.put('_quorate/rollouts/shop/', '{}'),
+  'rollout that hides a write': (q) => {
+    const companion = { key: Buffer.from('shop/banner'), value: Buffer.from('"Hi"') }
+    const changes = [{ field: 'title' }]
+    return q.call(rpc.StartRollout, { prefix: Buffer.from('blog/'), changes, companion })
+  },
   rollout: (q) => {
     const value = Buffer.from('"EURO"')
     const changes = ['banner', 'currency'].map((field) => ({ field, value }))

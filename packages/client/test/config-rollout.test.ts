@@ -39,6 +39,14 @@ test('an abort keeps the stored values, and can be settled', async () => {
   await expect(config.promoteRollout(id)).rejects.toMatchObject({ reason: 'rolloutNotRunning' })
 })
 
+test('a field that an update function returns unchanged ends its rollout', async () => {
+  const { config } = setUp(APP)
+  await config.set({ checkout: false })
+  await config.rollout({ checkout: true })
+  const { revision } = await config.set(() => ({ checkout: false }))
+  expect(await config.getRollout()).toMatchObject({ state: 'aborted', revision })
+})
+
 test('the cluster receives the options', async () => {
   const { q, config } = setUp(APP)
   const options = { message: 'Lower', stages: [5, 20], deadlineSeconds: 7200 }
@@ -54,7 +62,8 @@ test('the result is in the history, and affects neither a rollback nor a record'
   const { revision } = await config.set({ a: 1 })
   await config.promoteRollout((await config.rollout({ b: 2 })).id)
   const [last] = (await config.history()).revisions
-  expect(last?.changes.map(({ key }) => key).sort()).toEqual(['.rollout/last', 'b'])
+  expect(last?.changes.map(({ key }) => key)).toEqual(['b'])
+  expect(last?.rollouts).toMatchObject([{ state: 'PROMOTED', summary: 'b=2' }])
   expect(await config.snapshot()).toMatchObject({ value: { a: 1, b: 2 }, invalid: [] })
   await config.rollback(revision)
   expect([await config.get(), reported]).toEqual([{ a: 1 }, []])

@@ -36,6 +36,7 @@ import { reserveRollback } from './admission.ts'
 import type { IncomingCall } from './call-meter.ts'
 import type { HandlerContext } from './context.ts'
 import { RefreshLimit } from './refresh-limit.ts'
+import { historyWithResults } from './rollout-results.ts'
 import { getSchema } from './schema.ts'
 import { encodeResponse } from './write-responses.ts'
 
@@ -163,9 +164,13 @@ export class ReadCalls {
     this.whenReadable(call, true, reply, () => {
       const { access, store } = this.#engine
       access.requireRange(call, request.key, request.rangeEnd)
+      const { selection, present } = historyWithResults(request)
       this.#respond(call, reply, {
-        createJob: () => store.changes(request),
-        encode: (page) => encodeHistoryResponse(this.#context.header(page.headerRevision), page),
+        createJob: () => store.changes(request, selection),
+        encode: (page) => {
+          const header = this.#context.header(page.headerRevision)
+          return encodeHistoryResponse(header, { ...page, revisions: page.revisions.map(present) })
+        },
         long: true,
       })
     })

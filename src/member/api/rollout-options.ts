@@ -12,9 +12,9 @@ import {
   MAX_USER_KEY_BYTES,
 } from '../../limits.ts'
 import { rolloutKeyName } from '../../mvcc/index.ts'
-import { DEFAULTS, SIGNALS } from '../../rollout/index.ts'
+import { DEFAULTS, PUSH_KEY_PREFIX, SIGNALS } from '../../rollout/index.ts'
 import { SLASH } from '../access/schema-listing.ts'
-import { keyOf, type Start } from '../apply/running-rollout.ts'
+import { hasHiddenWrite, keyOf, type Start } from '../apply/running-rollout.ts'
 import { MAX_FIELD_LENGTH } from './rejections.ts'
 
 const MAX_PERCENT = 50
@@ -53,11 +53,12 @@ export function prepareStart(body: Uint8Array): Uint8Array {
   requirePrefix(start.prefix)
   requireMessage(start.message)
   requireKeys(start)
+  demand(!hasHiddenWrite(start), `its companion must be the key ${PUSH_KEY_PREFIX}PREFIX`)
   requireOptions(start)
   return encode('StartRolloutRequest', start)
 }
 
-function requireKeys({ prefix, changes, companion }: Start): void {
+function requireKeys({ prefix, changes }: Start): void {
   const fields = changes.map(({ field }) => field)
   demand(
     fields.length >= 1 && fields.length <= MAX_ROLLOUT_FIELDS,
@@ -68,9 +69,7 @@ function requireKeys({ prefix, changes, companion }: Start): void {
     `the name of a field must have 1 to ${MAX_FIELD_LENGTH} characters, and no "/"`,
   )
   const keys = fields.map((name) => keyOf(prefix, name))
-  if (companion) keys.push(companion.key)
   for (const [i, key] of keys.entries()) {
-    if (key.length === 0) throw Errors.emptyKey()
     if (key.length > MAX_USER_KEY_BYTES) throw Errors.keyTooLong()
     if (rolloutKeyName(key) !== null) throw Errors.reservedKey()
     demand(keys.findIndex((other) => equalBytes(key, other)) === i, 'it changes a key twice')

@@ -8,19 +8,19 @@ import { accountOf } from '../../etcd/call-account.ts'
 import { decode, encode, type Messages } from '../../etcd/codec.ts'
 import type { MethodOf } from '../../etcd/methods.ts'
 import { MAX_REPORTS_PER_SECOND, MAX_ROLLOUT_BYTES, MAX_ROLLOUT_FIELDS } from '../../limits.ts'
-import { rangeRequest } from '../../mvcc/index.ts'
 import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
-import { type Outcome, parseResult } from '../../rollout/index.ts'
+import type { Outcome } from '../../rollout/index.ts'
 import { throwIfDenied } from '../access/access.ts'
 import { prefixEnd, startsWith } from '../access/schema-listing.ts'
-import { keyOf, type Running, resultKeyOf, summaryOf } from '../apply/running-rollout.ts'
+import { keyOf, type Running, summaryOf } from '../apply/running-rollout.ts'
 import type { Engine } from '../engine/engine.ts'
 import { type Reply, replyOnError } from '../turn/reply.ts'
 import type { IncomingCall as Call } from './call-meter.ts'
 import type { HandlerContext } from './context.ts'
 import { MAX_REASON_LENGTH, Rejections } from './rejections.ts'
 import { prepareStart, requireMessage, requirePrefix } from './rollout-options.ts'
+import { lastResult } from './rollout-results.ts'
 
 const { Method, RolloutStep } = quorate.member
 const { Action } = RolloutStep
@@ -34,8 +34,6 @@ const OUTCOMES: readonly Outcome[] = [
   'redirect',
   'anonymous',
 ]
-/** Indexed by Rollout.State. */
-const STATES = ['running', 'promoted', 'aborted']
 /** A rejected stored value takes as much work as this many reports. */
 const REJECTION_COST = 4
 
@@ -109,8 +107,8 @@ export class RolloutCalls {
       const mayRead = ({ field }: { readonly field: string }): boolean =>
         this.#mayRead(principal, keyOf(prefix, field), EMPTY)
       const running = rollouts.find(prefix)
-      const rollout = running ? this.#describe(running) : this.#last(prefix)
-      const hidden = { changes: [], summary: '', message: '', reason: '' }
+      const rollout = running ? this.#describe(running) : lastResult(this.#engine.store, prefix)
+      const hidden = { changes: [], hashes: [], summary: '', message: '', reason: '' }
       const response = {
         header: this.#context.header(),
         rollout: rollout && (rollout.changes.every(mayRead) ? rollout : { ...rollout, ...hidden }),
@@ -129,21 +127,8 @@ export class RolloutCalls {
       ...{ id: BigInt(id), state: 0, changes, summary: summaryOf(start), user, message },
       ...{ startedAt: BigInt(startedAt), deadline: BigInt(plan.deadline), stages, percent },
       ...this.#engine.rolloutDriver.status(rollout),
-      revision: 0n,
+      ...{ prefix: start.prefix, revision: 0n, hashes: [], overridden: false },
     }
-  }
-
-  /** Returns null if there is no result. A restored file can have any value there. */
-  #last(prefix: Uint8Array): Rollout | null {
-    const job = this.#engine.store.read(rangeRequest({ key: resultKeyOf(prefix) }))
-    const stored = job.step(Infinity, Infinity)?.kvs[0]
-    if (stored === undefined || stored.value.length > 2 * MAX_ROLLOUT_BYTES) return null
-    const result = parseResult(stored.value)
-    if (result === undefined || result.fields.length > MAX_ROLLOUT_FIELDS) return null
-    const changes = result.fields.map((field) => ({ field }))
-    const state = STATES.indexOf(result.state)
-    const rollout = { ...result, state, changes, revision: stored.modRevision }
-    return decode('Rollout', encode('Rollout', rollout))
   }
 
   #report(call: Call, body: Uint8Array): Uint8Array {

@@ -81,10 +81,11 @@ export class WriteCalls {
         )
         return
       }
-      if (!mayPutKeys(engine, principal, shape)) rejection = Errors.keyTooLong()
-      else if (shape.putsRolloutKey) rejection = Errors.reservedKey()
-      else if ((scannedRows ?? 0) > MAX_SCAN_ROWS) rejection = Errors.scanTooLarge()
-      else rejection = engine.schemas.checkWrite(request, account.name, principal)
+      rejection =
+        checkKeys(engine, principal, shape) ??
+        ((scannedRows ?? 0) > MAX_SCAN_ROWS
+          ? Errors.scanTooLarge()
+          : engine.schemas.checkWrite(request, account.name, principal))
     }
     const confirm = (onError: Reply): void =>
       this.#context.read({ timeoutMs: call.timeoutMs ?? 0 }, true, onError, () =>
@@ -218,7 +219,9 @@ function checkRollout(
   return resultToError(result) ?? schemas.checkPuts(rollouts.putsOf(request), accountName)
 }
 
-function mayPutKeys({ store }: Engine, principal: Principal | null, shape: WriteShape): boolean {
-  if (shape.longestKey <= MAX_USER_KEY_BYTES) return true
-  return store.auth.checkAdmin(principal ?? ANONYMOUS_PRINCIPAL) === AuthResult.Ok
+/** Root may put any key, so that it can copy whatever another cluster holds. */
+function checkKeys({ store }: Engine, principal: Principal | null, shape: WriteShape) {
+  if (store.auth.checkAdmin(principal ?? ANONYMOUS_PRINCIPAL) === AuthResult.Ok) return null
+  if (shape.longestKey > MAX_USER_KEY_BYTES) return Errors.keyTooLong()
+  return shape.putsRolloutKey ? Errors.reservedKey() : null
 }

@@ -20,7 +20,6 @@ import {
   Result,
   resultToError,
   type Store,
-  type WriteRequest,
 } from '../../mvcc/index.ts'
 import { type ConfChange, decodeConfChange, type Entry, EntryType } from '../../raft/index.ts'
 import { higher, type LogIndex, logIndex, preceding, type RequestId } from '../../types.ts'
@@ -40,7 +39,7 @@ import type { Applied } from './applied.ts'
 import { Backlog, type LoggedLeaseChange } from './backlog.ts'
 import type { Clusters } from './cluster-list.ts'
 import type { Flags } from './flags.ts'
-import type { End, Rollouts } from './rollouts.ts'
+import type { PlannedWrite, Rollouts } from './rollouts.ts'
 import type { SafeMode } from './safe-mode.ts'
 
 /**
@@ -73,10 +72,9 @@ export class Applier {
   /** Maps the index of a long entry to the index of its committed finish marker. */
   readonly #finishes = new Map<LogIndex, LogIndex>()
   #isAwaitingFinish = false
-  /**
-   * The request that continues in the next batch, so that it is not decoded or authorized again.
-   */
-  #current: ({ readonly index: LogIndex } & LoggedRequest) | null = null
+  /** The request that continues in the next batch. It is decoded, authorized and planned once. */
+  #current: ({ readonly index: LogIndex; readonly plan: PlannedWrite } & LoggedRequest) | null =
+    null
   /** The approximate number of rows that the current batch may still visit. */
   #rows = 0
 
@@ -196,8 +194,10 @@ export class Applier {
       if (entry.type === EntryType.ConfChange) this.#applyConfChange(batch, entry)
       else if (!isRequest(entry)) batch.skip(entry.index, null)
       else {
+        const { work } = this.#state.rollouts
         const result = this.#applyRequest(batch, entry)
         if (result === null) break
+        this.#rows -= Math.floor(this.#state.rollouts.work - work)
         applied.push(result)
         // The format was raised, so this version may not understand the following entries.
         if (this.#state.flags.isUnsupported) this.#rows = 0
@@ -238,7 +238,7 @@ export class Applier {
 
   /** Returns null if the entry continues in the next batch. */
   #applyRequest(batch: Batch, { index, data }: Entry): Applied | null {
-    const { flags, clusters } = this.#state
+    const { flags, clusters, rollouts } = this.#state
     const current = this.#current?.index === index ? this.#current : null
     const logged = current ?? decodeEntry(data, flags.format)
     const { id, principal, request, since } = logged
@@ -255,7 +255,8 @@ export class Applier {
       batch.skip(index, null)
       return { kind: 'tooLate', index, id }
     }
-    if (isRolloutRequest(request)) return this.#applyRollout(batch, index, logged, request)
+    if (isRolloutRequest(request))
+      return this.#applyRollout(batch, index, logged, request, current?.plan)
     if (isStateRequest(request)) {
       const result = request.kind === 'clusters' ? clusters.apply(request) : flags.apply(request)
       batch.skip(index, id, result)
@@ -277,7 +278,8 @@ export class Applier {
     const permission = isContinuation
       ? AuthResult.Ok
       : permitsRequest(this.#store, principal, request, logged.format)
-    const outcome = this.#write(batch, index, logged, request, permission)
+    const plan = current?.plan ?? rollouts.plan(request, logged.stamp?.user ?? '')
+    const outcome = this.#write(batch, index, logged, plan, permission)
     return outcome && { kind: 'write', index, id, request, user: principal.user, outcome }
   }
 
@@ -287,16 +289,17 @@ export class Applier {
     index: LogIndex,
     logged: LoggedRequest,
     request: RolloutRequest,
+    plan: PlannedWrite | undefined,
   ): Applied | null {
     const { id, principal, stamp } = logged
     const time = stamp?.time ?? 0
-    const end = this.#state.rollouts.apply(request, { index, principal, time })
+    const end = plan ?? this.#state.rollouts.apply(request, { index, principal, time })
     if (typeof end === 'number') {
       batch.skip(index, end === AuthResult.OldRevision ? null : id, end)
       return { kind: 'state', index, id, request, result: end }
     }
     const entry = { ...logged, stamp: { time, user: end.user } }
-    const outcome = this.#write(batch, index, entry, end.write, AuthResult.Ok, end)
+    const outcome = this.#write(batch, index, entry, end, AuthResult.Ok)
     return outcome && { kind: 'state', index, id, request, result: Result.Ok }
   }
 
@@ -305,25 +308,23 @@ export class Applier {
     batch: Batch,
     index: LogIndex,
     logged: LoggedRequest,
-    request: WriteRequest,
+    plan: PlannedWrite,
     permission: AuthResult,
-    end: End | null = null,
   ): ApplyOutcome | null {
     const { id, stamp } = logged
-    const ends = this.#state.rollouts.endsOf(request, stamp?.user ?? '', end)
     // Overrunning the batch is cheaper than splitting a small transaction.
     const rows = Math.max(this.#rows, APPLY_SLICE_ROWS / 2)
     // A stale auth revision is not recorded under the request ID, so that a retry can succeed.
     const step =
       permission === AuthResult.Ok
-        ? batch.write(index, id, request, rows, this.#finishes.has(index), stamp, ends?.results)
+        ? batch.write(index, id, plan.write, rows, this.#finishes.has(index), stamp, plan.results)
         : batch.reject(index, permission === AuthResult.OldRevision ? null : id, permission)
     this.#isAwaitingFinish = !step.done && step.held
-    this.#current = step.done ? null : { ...logged, index }
+    this.#current = step.done ? null : { ...logged, index, plan }
     if (!step.done) return null
     this.#rows -= 1 + step.rows
     this.#finishes.delete(index)
-    if (step.outcome.error === null) ends?.finish(step.outcome.branches)
+    if (step.outcome.error === null) plan.finish?.(step.outcome.branches)
     return step.outcome
   }
 }

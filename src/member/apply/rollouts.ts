@@ -3,12 +3,11 @@
  * entries and included in snapshots. See docs/internals/rollouts.md.
  */
 import { AuthResult, type Principal, ROOT } from '../../auth/index.ts'
-import { concat, EMPTY, equalBytes } from '../../base/bytes.ts'
+import { compareBytes, concat, EMPTY, equalBytes } from '../../base/bytes.ts'
 import { decode, encode } from '../../etcd/codec.ts'
-import { MAX_ROLLOUTS, MAX_ROLLOUTS_PER_USER } from '../../limits.ts'
+import { MAX_ROLLOUT_FIELDS, MAX_ROLLOUTS, MAX_ROLLOUTS_PER_USER } from '../../limits.ts'
 import {
   type FollowUp,
-  inSpan,
   leafOps,
   type PutRequest,
   type RangeRequest,
@@ -22,16 +21,18 @@ import {
 import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
-import { FIRST_SETTING } from '../../rollout/index.ts'
+import { FIRST_SETTING, type RolloutResult } from '../../rollout/index.ts'
 import type { LogIndex, Revision } from '../../types.ts'
+import { ROLLOUT_RULES_FORMAT } from '../../version.ts'
 import { permitsRequest } from '../access/permissions.ts'
-import { prefixEnd, SCHEMA_KEYS } from '../access/schema-listing.ts'
+import { locate, prefixEnd, SCHEMA_KEYS } from '../access/schema-listing.ts'
 import { putsOf } from '../access/schemas.ts'
 import type { RolloutRequest } from '../storage/log-entry.ts'
 import { loadRunningRollouts, saveRolloutRow } from '../storage/member-table.ts'
 import type { Flags } from './flags.ts'
 import {
   decodeRunning,
+  hasHiddenWrite,
   keyOf,
   messageOf,
   promotionOf,
@@ -45,25 +46,28 @@ const { Action } = RolloutStep
 
 export const NO_WRITE: TxnRequest = { kind: 'txn', compare: [], success: [], failure: [] }
 
-/** The end of a rollout by an entry of its own. */
-export interface End {
+/** Looking up this many operations among the fields takes about as long as one row. */
+const LOOKUPS_PER_ROW = 4
+
+interface End {
   readonly rollout: Running
-  readonly write: TxnRequest
-  readonly result: PutRequest
-  /** The user to record in the history. */
-  readonly user: string
+  readonly result: ReturnType<FollowUp>
 }
 
-/** The rollouts that a write ends, which depend on the branches that it takes. */
-interface Ends {
-  readonly results: FollowUp
-  /** Removes the rollouts, once the write has been applied. */
-  finish(branches: readonly boolean[]): void
+/** A write, with its effect on the rollouts. It is computed once per entry. */
+export interface PlannedWrite {
+  readonly write: WriteRequest
+  /** The user to record in the history. */
+  readonly user: string
+  /** The results of the rollouts that it ends. Unset if it cannot end any. */
+  readonly results?: FollowUp
+  /** Updates the rollouts, once the write has succeeded. */
+  finish?(branches: readonly boolean[]): void
 }
 
 interface RolloutsHost {
   readonly store: Store
-  readonly flags: Pick<Flags, 'checkAlarms'>
+  readonly flags: Pick<Flags, 'checkAlarms' | 'format'>
 }
 
 /** The running rollouts as of this member's applied index. */
@@ -72,6 +76,9 @@ export class Rollouts {
   readonly #ports: Pick<Ports, 'sql' | 'host'>
   /** In the order of their IDs. Each change replaces the array. */
   #all: readonly Running[] = []
+  /** The keys of all their fields, in ascending order. */
+  #keys: readonly Uint8Array[] = []
+  #work = 0
 
   constructor(host: RolloutsHost, ports: Pick<Ports, 'sql' | 'host'>) {
     this.#host = host
@@ -81,6 +88,11 @@ export class Rollouts {
 
   get all(): readonly Running[] {
     return this.#all
+  }
+
+  /** The work that entries have caused here so far, in rows. It counts toward the applier's batch. */
+  get work(): number {
+    return this.#work
   }
 
   get heldBytes(): number {
@@ -107,8 +119,22 @@ export class Rollouts {
     return this.#host.store.modRevision(concat([SCHEMA_KEYS, prefix]))
   }
 
+  /**
+   * Returns why a rollout must be aborted, or null. Apply must not use this, because members of
+   * release 0.3.0 know only the last reason.
+   */
+  objectionTo(rollout: Running): string | null {
+    const starter = rollout.user || 'Its starter'
+    if (rollout.revokedInFormat > 0) return `An API key of ${starter} was revoked.`
+    if (hasHiddenWrite(rollout.start)) return 'It would also write a key that it does not show.'
+    if (this.#mayPromote(rollout)) return null
+    return `${starter} has lost the permission for this change, or has a new password.`
+  }
+
   /** Reports whether the starter could still make the change, with the same credentials. */
-  mayPromote({ id, user, start }: Running): boolean {
+  #mayPromote({ id, user, start, revokedInFormat }: Running): boolean {
+    // In an earlier format, some members may not have recorded the revocation.
+    if (revokedInFormat >= ROLLOUT_RULES_FORMAT) return false
     const { store } = this.#host
     const { enabled, revision } = store.auth
     if (enabled && (store.auth.user(user)?.since ?? id) >= id) return false
@@ -122,8 +148,21 @@ export class Rollouts {
     return rollout ? putsOf(promotionOf(rollout.start)) : []
   }
 
-  /** Returns the result that applying a request now would have. */
+  /** Checks a request before it is proposed. This is stricter than apply, in every format. */
   check(request: RolloutRequest, principal: Principal): Result | AuthResult {
+    const result = this.#checkEntry(request, principal)
+    if (result !== Result.Ok) return result
+    if (request.kind === 'startRollout') {
+      // A guard on a future revision would let the promotion overwrite a later push's record.
+      const { companion } = request.start
+      const isEarly = companion && companion.modRevision > this.#host.store.revision
+      return isEarly ? Result.RolloutConflict : result
+    }
+    const promoted = request.step.action === Action.PROMOTE && this.find(request.step.prefix)
+    return promoted && this.objectionTo(promoted) ? AuthResult.PermissionDenied : result
+  }
+
+  #checkEntry(request: RolloutRequest, principal: Principal): Result | AuthResult {
     return request.kind === 'startRollout'
       ? this.#checkStart(request.start, principal)
       : this.#checkStep(request.step, principal)
@@ -166,7 +205,7 @@ export class Rollouts {
       if (denial !== undefined && (isPromotion || !results.includes(AuthResult.Ok))) return denial
     }
     if (!isPromotion) return flags.checkAlarms(NO_WRITE) ?? Result.Ok
-    if (!this.mayPromote(rollout)) return AuthResult.PermissionDenied
+    if (!this.#mayPromote(rollout)) return AuthResult.PermissionDenied
     if (toNumber(step.schemaRevision) !== this.schemaRevision(step.prefix))
       return Result.RolloutConflict
     return flags.checkAlarms(promotionOf(rollout.start)) ?? Result.Ok
@@ -174,13 +213,14 @@ export class Rollouts {
 
   /**
    * Applies one entry in the applier's transaction, and returns its result. An entry that ends a
-   * rollout changes nothing yet: the applier passes its write to the store, and to `endsOf`.
+   * rollout changes nothing yet: the applier passes its write to the store.
    */
   apply(
     request: RolloutRequest,
     { index, principal, time }: { index: LogIndex; principal: Principal; time: number },
-  ): Result | AuthResult | End {
-    const result = this.check(request, principal)
+  ): Result | AuthResult | PlannedWrite {
+    this.#work += MAX_ROLLOUT_FIELDS
+    const result = this.#checkEntry(request, principal)
     if (result !== Result.Ok) return result
     if (request.kind === 'startRollout') {
       const started = { id: index, start: request.body, user: principal.user, startedAt: time }
@@ -198,35 +238,71 @@ export class Rollouts {
     }
     const state = action === Action.PROMOTE ? 'promoted' : 'aborted'
     const write = action === Action.PROMOTE ? promotionOf(rollout.start) : NO_WRITE
-    return {
-      rollout,
-      write: { ...write, message: messageOf(rollout.start, state, reason) },
-      result: resultOf(rollout, state, reason, decode('Rollout', figures)),
-      user: principal.user || rollout.user,
-    }
+    return this.plan(
+      { ...write, message: messageOf(rollout.start, state, reason) },
+      principal.user || rollout.user,
+      this.#end(rollout, state, reason, decode('Rollout', figures)),
+    )
   }
 
-  /** Returns null if the write cannot end any rollout. `own` is the end that it belongs to. */
-  endsOf(request: WriteRequest, user: string, own: End | null): Ends | null {
-    if (this.#all.length === 0) return null
-    const endsAfter = (branches: readonly boolean[]): Pick<End, 'rollout' | 'result'>[] => {
-      const covered = coveredBy(request.kind === 'txn' ? leafOps(request, branches) : [request])
-      return this.#all.flatMap((rollout) => {
-        if (rollout === own?.rollout) return [own]
-        const field = rollout.plan.fields[rollout.keys.findIndex(covered)]
-        if (field === undefined) return []
-        const reason = `${user || 'Someone'} changed ${field} directly.`
-        return [{ rollout, result: resultOf(rollout, 'aborted', reason) }]
-      })
+  /** Plans a write before it is applied. `own` is the end that it belongs to. */
+  plan(write: WriteRequest, user: string, own?: End): PlannedWrite {
+    if (this.#all.length === 0) return { write, user }
+    if (write.kind === 'auth' && write.op.kind === 'apiKeyRevoke') {
+      const { name, user: owner } = write.op
+      const key = this.#host.store.auth.apiKeys().find((each) => each.name === name)
+      return { write, user, finish: () => this.#markRevoked(key?.user ?? owner) }
     }
-    const mayCover = coveredBy([request])
-    if (own === null && !this.#all.some(({ keys }) => keys.some(mayCover))) return null
+    if (own === undefined && this.#coveredBy([write]).size === 0) return { write, user }
+    let ends: readonly End[] | undefined
+    const endsAfter = (branches: readonly boolean[]): readonly End[] => {
+      ends ??= this.#endsOf(write.kind === 'txn' ? leafOps(write, branches) : [write], user, own)
+      return ends
+    }
     return {
-      results: (branches) => endsAfter(branches).map(({ result }) => result),
+      write,
+      user,
+      results: (branches) => endsAfter(branches).flatMap(({ result }) => result),
       finish: (branches) => {
         for (const { rollout } of endsAfter(branches)) this.#remove(rollout)
       },
     }
+  }
+
+  #endsOf(executed: readonly (WriteRequest | RequestOp)[], user: string, own?: End): End[] {
+    const covered = this.#coveredBy(executed)
+    return this.#all.flatMap((rollout) => {
+      if (rollout === own?.rollout) return own
+      const field = rollout.plan.fields[rollout.keys.findIndex((key) => covered.has(key))]
+      if (field === undefined) return []
+      return this.#end(rollout, 'aborted', `${user || 'Someone'} changed ${field} directly.`)
+    })
+  }
+
+  #end(rollout: Running, state: RolloutResult['state'], reason: string, figures = {}): End {
+    this.#work += MAX_ROLLOUT_FIELDS
+    return { rollout, result: resultOf(this.#host.flags.format, rollout, state, reason, figures) }
+  }
+
+  /** Returns the keys of the fields that any branch of these writes puts, deletes or restores. */
+  #coveredBy(writes: readonly (WriteRequest | RequestOp)[]): Set<Uint8Array> {
+    const keys = this.#keys
+    const isCovered = new Uint8Array(keys.length)
+    const visit = (op: WriteRequest | RequestOp): void => {
+      this.#work += 1 / LOOKUPS_PER_ROW
+      if (op.kind === 'txn') for (const nested of [...op.success, ...op.failure]) visit(nested)
+      if (op.kind !== 'put' && op.kind !== 'deleteRange' && op.kind !== 'rollback') return
+      const { start, end } = spanOf(op.key, op.kind === 'put' ? EMPTY : op.rangeEnd)
+      isCovered.fill(1, locate(keys, start).index, end ? locate(keys, end).index : keys.length)
+    }
+    for (const op of writes) visit(op)
+    return new Set(keys.filter((_, i) => isCovered[i]))
+  }
+
+  /** Any of the user's keys may have started a rollout, so the drivers then abort them all. */
+  #markRevoked(user: string): void {
+    for (const { row } of this.#all.filter((rollout) => rollout.user === user))
+      this.#save({ ...RunningRollout.decode(row), revokedInFormat: this.#host.flags.format })
   }
 
   toWire(): Uint8Array[] {
@@ -257,17 +333,6 @@ export class Rollouts {
 
   #setAll(all: Running[]): void {
     this.#all = all.sort((a, b) => a.id - b.id)
+    this.#keys = all.flatMap(({ keys }) => keys).sort(compareBytes)
   }
-}
-
-/** Returns a test for whether any branch of these writes puts, deletes or restores a key. */
-function coveredBy(writes: readonly (WriteRequest | RequestOp)[]): (key: Uint8Array) => boolean {
-  const tests = writes.flatMap((op): ((key: Uint8Array) => boolean)[] => {
-    if (op.kind === 'txn') return [coveredBy([...op.success, ...op.failure])]
-    if (op.kind === 'put') return [(key) => equalBytes(key, op.key)]
-    if (op.kind !== 'deleteRange' && op.kind !== 'rollback') return []
-    const span = spanOf(op.key, op.rangeEnd)
-    return [(key) => inSpan(key, span)]
-  })
-  return (key) => tests.some((covers) => covers(key))
 }

@@ -2,7 +2,7 @@
  * One running rollout, and the writes that end it. Apply uses all of this, so a change to what it
  * writes needs a new cluster format.
  */
-import { concat, EMPTY, textOf } from '../../base/bytes.ts'
+import { concat, EMPTY, equalBytes, textOf } from '../../base/bytes.ts'
 import { decode, type Messages } from '../../etcd/codec.ts'
 import { MAX_REVISION_MESSAGE_BYTES } from '../../limits.ts'
 import {
@@ -15,14 +15,17 @@ import {
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import {
+  OLD_RESULT_KEY,
   type Plan,
   type Position,
-  RESULT_KEY,
+  PUSH_KEY_PREFIX,
+  RESULT_KEY_PREFIX,
   type RolloutResult,
   type Signal,
   valueHash,
 } from '../../rollout/index.ts'
 import { NO_LEASE } from '../../types.ts'
+import { ROLLOUT_RULES_FORMAT } from '../../version.ts'
 
 export type Start = Messages['StartRolloutRequest']
 
@@ -42,6 +45,8 @@ export interface Running {
   readonly percent: number
   /** The key of each changed field. */
   readonly keys: readonly Uint8Array[]
+  /** The cluster's format when an API key of the user was last revoked, or 0. */
+  readonly revokedInFormat: number
 }
 
 /** How many bytes of each value a summary shows. */
@@ -54,7 +59,17 @@ export function keyOf(prefix: Uint8Array, name: string): Uint8Array {
 }
 
 export function resultKeyOf(prefix: Uint8Array): Uint8Array {
-  return keyOf(prefix, RESULT_KEY)
+  return concat([utf8.encode(RESULT_KEY_PREFIX), prefix])
+}
+
+export function oldResultKeyOf(prefix: Uint8Array): Uint8Array {
+  return keyOf(prefix, OLD_RESULT_KEY)
+}
+
+/** Reports whether a promotion would write anything but its fields and its push record. */
+export function hasHiddenWrite({ prefix, companion }: Start): boolean {
+  if (!companion) return false
+  return !equalBytes(companion.key, concat([utf8.encode(PUSH_KEY_PREFIX), prefix]))
 }
 
 export function decodeRunning(row: Uint8Array): Running {
@@ -76,6 +91,7 @@ export function decodeRunning(row: Uint8Array): Running {
       stepStartedAt: toNumber(wire.stepStartedAt),
     },
     percent: stages[stage - 1] ?? 0,
+    revokedInFormat: wire.revokedInFormat,
     keys: fields.map((field) => keyOf(prefix, field)),
   }
 }
@@ -85,13 +101,15 @@ function putOf(key: Uint8Array, value: Uint8Array): PutRequest {
   return { kind: 'put', key, value, ...options }
 }
 
+function deleteOf(key: Uint8Array): DeleteRangeRequest {
+  return { kind: 'deleteRange', key, rangeEnd: EMPTY, prevKv: false }
+}
+
 /** Returns the transaction that promotes a rollout. */
 export function promotionOf({ prefix, changes, companion }: Start): TxnRequest {
   const success = changes.map(({ field, value }): PutRequest | DeleteRangeRequest | TxnRequest => {
     const key = keyOf(prefix, field)
-    return value.length > 0
-      ? putOf(key, value)
-      : { kind: 'deleteRange', key, rangeEnd: EMPTY, prevKv: false }
+    return value.length > 0 ? putOf(key, value) : deleteOf(key)
   })
   if (companion) {
     const { key, value, modRevision: operand } = companion
@@ -117,24 +135,31 @@ export function summaryOf({ changes }: Start): string {
   return changes.map(describe).join(', ')
 }
 
-/** Returns the put that records how a rollout ended. */
+/** Returns the writes that record how a rollout ended. `format` is the cluster's. */
 export function resultOf(
+  format: number,
   { id, start, user, percent, plan, startedAt }: Running,
   state: RolloutResult['state'],
   reason: string,
   { trial, control }: Pick<Messages['Rollout'], 'trial' | 'control'> = {},
-): PutRequest {
+): (PutRequest | DeleteRangeRequest)[] {
   const { fields, stages, deadline } = plan
   const hashes = start.changes.map(({ value }) => valueHash(value))
   const result: RolloutResult = {
     ...{ id, state, fields, hashes, summary: summaryOf(start), user, message: start.message },
     ...{ reason, percent, stages, startedAt, deadline, trial, control },
   }
-  return putOf(resultKeyOf(start.prefix), utf8.encode(JSON.stringify(result)))
+  const value = utf8.encode(JSON.stringify(result))
+  if (format < ROLLOUT_RULES_FORMAT) return [putOf(oldResultKeyOf(start.prefix), value)]
+  return [putOf(resultKeyOf(start.prefix), value), deleteOf(oldResultKeyOf(start.prefix))]
 }
 
 /** Returns the message of the revision that ends a rollout. */
-export function messageOf(start: Start, state: RolloutResult['state'], reason: string): Uint8Array {
+export function messageOf(
+  start: Pick<Start, 'message'>,
+  state: RolloutResult['state'],
+  reason: string,
+): Uint8Array {
   const own = textOf(cut(start.message, MAX_REVISION_MESSAGE_BYTES / 4)).replace(/\.$/, '')
   return cut(`Rollout ${state}${own && `: ${own}`}. ${reason}`, MAX_REVISION_MESSAGE_BYTES)
 }

@@ -229,10 +229,8 @@ export class RolloutDriver {
   /** Returns the verdict, unless the change could no longer be made directly. */
   #decide(rollout: Running, tally: Tally, now: number): Decision {
     const { rollouts, schemas, flags } = this.#host
-    if (!rollouts.mayPromote(rollout)) {
-      const reason = `${rollout.user || 'Its starter'} has lost the permission for this change, or has a new password.`
-      return { kind: 'abort', reason }
-    }
+    const objection = rollouts.objectionTo(rollout)
+    if (objection !== null) return { kind: 'abort', reason: objection }
     const decision = decide(rollout.plan, rollout.position, tally, now)
     if (decision.kind !== 'promote') return decision
     const promotion = promotionOf(rollout.start)

@@ -39,7 +39,7 @@ import {
   memberId,
   type RequestId,
 } from '../../types.ts'
-import { ROLLOUT_FORMAT } from '../../version.ts'
+import { ROLLOUT_FORMAT, ROLLOUT_RULES_FORMAT } from '../../version.ts'
 
 const Method = quorate.member.Method
 type Method = quorate.member.Method
@@ -244,7 +244,8 @@ function decodeRequest(e: quorate.member.LogEntry): EntryRequest {
     case 'txn':
       return decodeTxn(e.txn ?? EMPTY)
     case 'rollback': {
-      const request = decodeRollback(e.rollback ?? EMPTY)
+      let request = decodeRollback(e.rollback ?? EMPTY)
+      if (e.version < ROLLOUT_RULES_FORMAT) request = { ...request, restoresResults: true }
       return e.version < ROLLOUT_FORMAT ? { ...request, predatesRollouts: true } : request
     }
     case 'startRollout':

@@ -37,6 +37,12 @@ export interface Span {
   readonly single: boolean
 }
 
+/** Those keys of some spans that pass a test. The spans may overlap. */
+export interface KeySelection {
+  readonly spans: readonly Span[]
+  includes(key: Uint8Array): boolean
+}
+
 /**
  * Converts etcd's key and range_end to a span (etcd server/etcdserver/txn/delete.go, mkGteRange).
  */

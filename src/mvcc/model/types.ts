@@ -118,6 +118,8 @@ export interface RollbackRequest extends WithMessage {
   readonly ifUnchangedSince: number
   /** Set for an entry of format 5 or older, which treats `.rollout/last` like any other key. */
   readonly predatesRollouts?: true
+  /** Set for an entry of format 6 or older, which does the same with `_quorate/rollouts/`. */
+  readonly restoresResults?: true
 }
 
 export interface CompactionRequest {

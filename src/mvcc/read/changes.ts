@@ -8,7 +8,7 @@ import { EMPTY } from '../../base/bytes.ts'
 import { blob, rowCost } from '../../base/sql.ts'
 import { HISTORY_PAGE_EVENTS, HISTORY_PAGE_REVISIONS, PAGE_BYTES } from '../../limits.ts'
 import { following, higher, lower, type Revision, revision } from '../../types.ts'
-import { inSpan, type Span, spanOf } from '../model/keys.ts'
+import { inSpan, type KeySelection, spanOf } from '../model/keys.ts'
 import {
   CHANGES_LINKED_KEYS,
   CHANGES_SCANNED_ROWS,
@@ -41,7 +41,7 @@ const KEYS_PER_STEP = 256
 interface Query {
   readonly store: StoreState
   readonly request: HistoryRequest
-  readonly span: Span
+  readonly selection: KeySelection
   /** The newest revision to list. */
   readonly newest: Revision
   /** The compaction revision when the request started, or 0. */
@@ -58,16 +58,23 @@ interface VersionSource {
   readonly isSpent: boolean
 }
 
-export function changesJob(store: StoreState, request: HistoryRequest): Job<HistoryPage> {
+/** `selection` replaces the request's range. */
+export function changesJob(
+  store: StoreState,
+  request: HistoryRequest,
+  selection: KeySelection = {
+    spans: [spanOf(request.key, request.rangeEnd)],
+    includes: () => true,
+  },
+): Job<HistoryPage> {
   const current = store.readRevision(0)
   const compacted = higher(revision(0), store.compact.compacted)
   const newest = request.maxRevision > 0 ? lower(revision(request.maxRevision), current) : current
-  const span = spanOf(request.key, request.rangeEnd)
   return new WorkJob(
     compacted,
     () => store.checkReadable(compacted),
     function* (budget, responseSize): Work<HistoryPage> {
-      const query = { store, request, span, newest, compacted, budget, responseSize }
+      const query = { store, request, selection, newest, compacted, budget, responseSize }
       const heads = yield* findNewestVersions(query)
       const source = heads === null ? new HistoryScan(query) : new LinkedVersions(query, heads)
       const page = yield* readPage(query, source)
@@ -116,8 +123,14 @@ function* readPage(q: Query, source: VersionSource): Work<Pick<HistoryPage, 'rev
   return end(0)
 }
 
-function isListed({ store, span, compacted, budget }: Query, version: Version): boolean {
-  if (!inSpan(version.key, span)) return false
+/** Returns the position of the first span that has a key, or -1 if the key is not selected. */
+function spanIndex({ spans, includes }: KeySelection, key: Uint8Array): number {
+  const index = spans.findIndex((span) => inSpan(key, span))
+  return index >= 0 && includes(key) ? index : -1
+}
+
+function isListed({ store, selection, compacted, budget }: Query, version: Version): boolean {
+  if (spanIndex(selection, version.key) < 0) return false
   if (version.rev > compacted) return true
   if (version.version === 0) return false
   budget.rows--
@@ -142,21 +155,23 @@ function readChange(q: Query, version: Version, prev: VersionRef | null): KeyCha
  */
 function* findNewestVersions(q: Query): Work<VersionRef[] | null> {
   const { store, newest, compacted, budget } = q
-  const scan = new NewestScan(store, q.span)
   const at = afterRevision(higher(newest, compacted))
   let heads: VersionRef[] = []
-  for (let cost = 0; !scan.ended; ) {
-    yield* store.pause(budget)
-    const keys = scan.next(KEYS_PER_STEP, budget)
-    for (const { key, rev } of keys) {
-      cost += rowCost(key)
-      budget.rows -= rev > at.main ? rowCost(key) : rowCost(key) / VERSIONS_PER_ROW
+  let cost = 0
+  for (const [i, span] of q.selection.spans.entries())
+    for (const scan = new NewestScan(store, span); !scan.ended; ) {
+      yield* store.pause(budget)
+      const keys = scan.next(KEYS_PER_STEP, budget)
+      for (const { key, rev } of keys) {
+        cost += rowCost(key)
+        budget.rows -= rev > at.main ? rowCost(key) : rowCost(key) / VERSIONS_PER_ROW
+      }
+      if (cost > CHANGES_LINKED_KEYS) return null
+      const selected = keys.filter(({ key }) => spanIndex(q.selection, key) === i)
+      for (const ref of store.versions.refsAt(selected, at, budget))
+        if (ref !== null && ref.rev <= newest && isRetained(q, ref)) heads.push(ref)
+      heads = heads.sort(compareRefs).slice(-HISTORY_PAGE_EVENTS - 1)
     }
-    if (cost > CHANGES_LINKED_KEYS) return null
-    for (const ref of store.versions.refsAt(keys, at, budget))
-      if (ref !== null && ref.rev <= newest && isRetained(q, ref)) heads.push(ref)
-    heads = heads.sort(compareRefs).slice(-HISTORY_PAGE_EVENTS - 1)
-  }
   return heads
 }
 

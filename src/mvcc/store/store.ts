@@ -21,6 +21,7 @@ import {
   revision,
 } from '../../types.ts'
 import { compactSlice } from '../compaction/compact.ts'
+import type { KeySelection } from '../model/keys.ts'
 import { LONG_CHANGES } from '../model/limits.ts'
 import type { VersionRef } from '../model/older-versions.ts'
 import type {
@@ -254,8 +255,8 @@ export class Store {
   }
 
   /** Lists one page of the changes to a range, newest first. */
-  changes(request: HistoryRequest): Job<HistoryPage> {
-    return changesJob(this.#state, request)
+  changes(request: HistoryRequest, selection?: KeySelection): Job<HistoryPage> {
+    return changesJob(this.#state, request, selection)
   }
 
   /** Lists the changes that a rollback would make, or throws the error that would reject it. */

@@ -34,10 +34,12 @@ export type KeyRequest =
   | LeaseRevokeRequest
 
 /**
- * Returns the puts to add to the revision of a write that has succeeded, given the branches that it
- * took. A put is skipped if the write itself has changed its key.
+ * Returns the writes of single keys to add to the revision of a write that has succeeded, given the
+ * branches that it took. Each is skipped if the write itself has changed its key.
  */
-export type FollowUp = (branches: readonly boolean[]) => readonly PutRequest[]
+export type FollowUp = (
+  branches: readonly boolean[],
+) => readonly (PutRequest | DeleteRangeRequest)[]
 
 export interface Execution {
   readonly store: StoreState
@@ -91,9 +93,14 @@ export function* execute(x: Execution, request: KeyRequest, budget: Budget): Wor
   const executed = yield* executeRequest(x, request, budget)
   if (x.followUp === null || executed.result !== Result.Ok) return executed
   const { store, job } = x
-  // After a restart, this also skips the puts that were made before it.
-  for (const op of x.followUp(executed.branches))
-    if (store.versions.newest(op.key)?.rev !== job.revision) put(x, op, job.changed.length, budget)
+  for (const op of x.followUp(executed.branches)) {
+    const newest = store.versions.newest(op.key)
+    // After a restart, this also skips the writes that were made before it.
+    if (newest?.rev === job.revision) continue
+    if (op.kind === 'put') put(x, op, job.changed.length, budget)
+    else if (newest !== null && isLive(newest))
+      yield* removeSpan(x, spanOf(op.key, NO_KEY), job.changed.length, budget)
+  }
   return done(executed.branches, job.changed)
 }
 

@@ -12,8 +12,9 @@
 import { EMPTY, equalBytes } from '../../base/bytes.ts'
 import { rowCost } from '../../base/sql.ts'
 import { MAX_ROLLBACK_BYTES, MAX_ROLLBACK_KEYS } from '../../limits.ts'
+import { RESULT_KEY_PREFIX } from '../../rollout/index.ts'
 import { NO_LEASE, type Revision, revision } from '../../types.ts'
-import { rolloutKeyName, spanOf } from '../model/keys.ts'
+import { inSpan, rolloutKeyName, spanOf } from '../model/keys.ts'
 import { SCAN_PAGE_ROWS, VERSIONS_PER_ROW } from '../model/limits.ts'
 import { Result, resultToError } from '../model/results.ts'
 import type {
@@ -36,6 +37,12 @@ import { afterRevision } from '../tables/versions.ts'
 const NO_REVISION = revision(0)
 /** Roughly how many rows it takes to read a key at two revisions. */
 const ROWS_PER_KEY = 4
+
+/** The keys that hold the results of rollouts. */
+export const RESULT_SPAN = spanOf(
+  new TextEncoder().encode(RESULT_KEY_PREFIX),
+  new TextEncoder().encode(RESULT_KEY_PREFIX.replace(/\/$/, '0')),
+)
 
 type RollbackOp = PutRequest | DeleteRangeRequest
 
@@ -66,6 +73,7 @@ export function* planRollback(
       yield* store.pause(budget)
       budget.rows -= rowCost(newest.key) / VERSIONS_PER_ROW
       budget.bytes -= newest.key.length
+      if (inSpan(newest.key, RESULT_SPAN) && !request.restoresResults) continue
       const name = rolloutKeyName(newest.key)
       if (name === 'last' && !request.predatesRollouts) continue
       const mayBeTrial = name === 'candidate'

@@ -216,6 +216,9 @@ export interface Messages {
     readonly control?: Messages['RolloutGroup']
     readonly revision: bigint
     readonly summary: string
+    readonly prefix: Uint8Array
+    readonly hashes: readonly string[]
+    readonly overridden: boolean
   }
   RolloutGroup: {
     readonly users: number
@@ -257,6 +260,7 @@ export interface Messages {
     readonly maxRevision: bigint
     readonly limit: bigint
     readonly keysOnly: boolean
+    readonly rolloutsOnly: boolean
   }
   RevisionChanges: {
     readonly revision: bigint
@@ -267,6 +271,7 @@ export interface Messages {
     readonly restoredRevision: bigint
     readonly events: readonly Messages['Event'][]
     readonly truncated: boolean
+    readonly rollouts: readonly Messages['Rollout'][]
   }
   HistoryResponse: {
     readonly header?: Messages['ResponseHeader']
@@ -924,6 +929,9 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'control', number: 12, type: 'RolloutGroup' },
     { name: 'revision', number: 13, type: 'int64' },
     { name: 'summary', number: 14, type: 'string' },
+    { name: 'prefix', number: 20, type: 'bytes' },
+    { name: 'hashes', number: 21, type: 'string', repeated: true },
+    { name: 'overridden', number: 22, type: 'bool' },
   ],
   RolloutGroup: [
     { name: 'users', number: 1, type: 'uint32' },
@@ -965,6 +973,7 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'max_revision', number: 3, type: 'int64' },
     { name: 'limit', number: 4, type: 'int64' },
     { name: 'keys_only', number: 5, type: 'bool' },
+    { name: 'rollouts_only', number: 6, type: 'bool' },
   ],
   RevisionChanges: [
     { name: 'revision', number: 1, type: 'int64' },
@@ -975,6 +984,7 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'restored_revision', number: 6, type: 'int64' },
     { name: 'events', number: 7, type: 'Event', repeated: true },
     { name: 'truncated', number: 8, type: 'bool' },
+    { name: 'rollouts', number: 9, type: 'Rollout', repeated: true },
   ],
   HistoryResponse: [
     { name: 'header', number: 1, type: 'ResponseHeader' },

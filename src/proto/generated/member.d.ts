@@ -6992,6 +6992,9 @@ export namespace quorate {
             /** RunningRollout stepStartedAt. */
             stepStartedAt: (number|Long);
 
+            /** RunningRollout revokedInFormat. */
+            revokedInFormat: number;
+
             /**
              * Encodes the specified RunningRollout message. Does not implicitly {@link quorate.member.RunningRollout.verify|verify} messages.
              * @param message RunningRollout message or plain object to encode
@@ -7042,6 +7045,9 @@ export namespace quorate {
 
                 /** RunningRollout stepStartedAt */
                 stepStartedAt?: (number|Long|null);
+
+                /** RunningRollout revokedInFormat */
+                revokedInFormat?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

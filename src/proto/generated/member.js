@@ -18113,6 +18113,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|null} [trialOneIn] RunningRollout trialOneIn
              * @property {number|null} [controlOneIn] RunningRollout controlOneIn
              * @property {number|Long|null} [stepStartedAt] RunningRollout stepStartedAt
+             * @property {number|null} [revokedInFormat] RunningRollout revokedInFormat
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -18217,6 +18218,14 @@ export const quorate = $root.quorate = (() => {
             RunningRollout.prototype.stepStartedAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * RunningRollout revokedInFormat.
+             * @member {number} revokedInFormat
+             * @memberof quorate.member.RunningRollout
+             * @instance
+             */
+            RunningRollout.prototype.revokedInFormat = 0;
+
+            /**
              * Encodes the specified RunningRollout message. Does not implicitly {@link quorate.member.RunningRollout.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.RunningRollout
@@ -18250,6 +18259,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.controlOneIn);
                 if (message.stepStartedAt != null && $Object.hasOwnProperty.call(message, "stepStartedAt") && (typeof message.stepStartedAt === "object" ? message.stepStartedAt.low || message.stepStartedAt.high : message.stepStartedAt !== 0))
                     writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.stepStartedAt);
+                if (message.revokedInFormat != null && $Object.hasOwnProperty.call(message, "revokedInFormat") && message.revokedInFormat !== 0)
+                    writer.uint32(/* id 10, wireType 0 =*/80).uint32(message.revokedInFormat);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18373,6 +18384,15 @@ export const quorate = $root.quorate = (() => {
                                 message.stepStartedAt = value;
                             else
                                 delete message.stepStartedAt;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.revokedInFormat = value;
+                            else
+                                delete message.revokedInFormat;
                             continue;
                         }
                     }

@@ -5,6 +5,7 @@ import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import {
   MAX_APPLY_LAG,
   MAX_ROLLOUT_FIELDS,
+  MAX_ROLLOUTS_PER_USER,
   SLICE_BYTES,
   SLICE_ROWS,
   SMALL_WRITE_OPS,
@@ -72,7 +73,10 @@ function meter(disk: Disk): () => number {
 /** A cluster with the attacker's data. Each user may use the folder of its name. */
 class Target {
   readonly cluster = new Cluster({ exact: true, alwaysAwake: true, latencyMs: 1 })
-  readonly #meters = this.cluster.members.map(({ disk }) => meter(disk))
+  readonly #meters = this.cluster.members.map((member) => {
+    const rows = meter(member.disk)
+    return () => rows() + member.liveEngine.rollouts.work
+  })
   #keys = 0
 
   constructor() {
@@ -179,6 +183,16 @@ const startRollout = (n: number): JsonCall => [
 const ROLLOUT_ATTACKS: readonly Attack[] = [
   { name: 'starts of large rollouts', count: BURST, call: startRollout },
   {
+    name: 'slow transactions with many deletes that could end a rollout',
+    count: 1,
+    call: () => {
+      const nest = (success: object[]) => times(18, () => ({ request_txn: { success } }))
+      const deletes = times(30, (i) => ({ request_delete_range: { key: btoa(`evil/no/${i}`) } }))
+      const keys = { key: btoa('evil/live/'), range_end: btoa('evil/live/001000') }
+      return ['Txn', { compare: times(40, () => byVersion(keys)), failure: nest(nest(deletes)) }]
+    },
+  },
+  {
     name: 'polls of a large rollout',
     setup: [startRollout(1000)],
     call: () => ['GetRollout', { ...rolloutOf(1000), serializable: true }],
@@ -188,6 +202,9 @@ const ROLLOUT_ATTACKS: readonly Attack[] = [
     call: (n) => ['ReportRollout', { ...rolloutOf(0), rejections: fields(n) }],
   },
 ]
+
+/** Every attack runs beside rollouts of its own. This numbers their prefixes. */
+let lastRollout = 1000
 
 const each = test.for(
   [...ATTACKS, SMALL_WRITES, ...ROLLOUT_ATTACKS].map((attack) => [attack.name, attack] as const),
@@ -218,7 +235,8 @@ each('no one is locked out by %s', { timeout: 120_000 }, ([, attack]) => {
     report: { ...toCall(['ReportRollout', { prefix: btoa('good/') }]), ...good },
     "the attacker's own put": put('evil/key', 'v', evil),
   }
-  cluster.leader.as(evil).batch((attack.setup ?? []).map(toCall))
+  const rollouts = times(MAX_ROLLOUTS_PER_USER - 1, () => startRollout(++lastRollout))
+  cluster.leader.as(evil).batch([...rollouts, ...(attack.setup ?? [])].map(toCall))
   const retry = attack.isRetried ? { requestId: cluster.nextRequestId(), retry: true } : null
   if (retry !== null) cluster.leader.call({ ...toCall(attack.call(0, 0)), ...evil, ...retry })
   cluster.run(100)

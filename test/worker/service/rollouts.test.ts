@@ -1,5 +1,6 @@
 /** The life of a rollout on real members. test/rollout has the tests of the verdict. */
 import { describe, expect, test } from 'vitest'
+import { encode } from '../../../src/etcd/codec.ts'
 import {
   MAX_REJECTIONS,
   MAX_REPORTS_PER_SECOND,
@@ -12,15 +13,20 @@ import {
 } from '../../../src/limits.ts'
 import { internalWrite, type PendingWrite } from '../../../src/member/proposal/pending-writes.ts'
 import { decodeWrite } from '../../../src/member/storage/log-entry.ts'
-import { b64 } from '../../harness/encoding.ts'
-import { del, put } from '../../harness/requests.ts'
+import { quorate } from '../../../src/proto/generated/member.js'
+import { Cluster } from '../../harness/cluster.ts'
+import { b64, bytes } from '../../harness/encoding.ts'
+import { del, Method } from '../../harness/requests.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
-import { authDeployment, Deployment, type Json, withToken } from '../deployment.ts'
+import { Deployment, type Json, LOCAL_ORIGIN, withToken } from '../deployment.ts'
 
 useJumpingClock()
 
 const prefix = b64('shop/')
 const SHOP = { key: prefix, range_end: b64('shop0') }
+const RESULT = '_quorate/rollouts/shop/'
+const PUSHES = b64('_quorate/pushes/shop/')
+const ALL = { key: 'AA==', range_end: 'AA==' }
 const key = (field: string) => b64(`shop/${field}`)
 const change = (field: string, value = 'true') => ({ field, value: b64(value) })
 const SALE = { prefix, changes: [change('sale')], stages: [50], bake_seconds: 20, min_users: 5 }
@@ -48,7 +54,7 @@ function clientOf(d: Deployment, token?: string, base = '') {
     async values() {
       const kvs = ((await ok('kv/range', SHOP)).kvs ?? []) as Json[]
       const pairs = kvs.map((kv) => [text(kv.key).slice(5), text(kv.value)] as const)
-      return Object.fromEntries(pairs.filter(([name]) => !name.includes('/')))
+      return Object.fromEntries(pairs)
     },
     history: async () => (await ok('history', SHOP)).revisions as Json[],
     /** Each second, two users of each group read the field, until `isDone` or the rollout's end. */
@@ -82,9 +88,11 @@ function single() {
 }
 
 /** Returns a deployment with auth, and a function that adds a user with some permissions. */
-async function withUsers() {
-  const { d, root: token } = await authDeployment()
-  const root = clientOf(d, token)
+async function withUsers(d = Deployment.single()) {
+  await d.ok('/v3/auth/user/add', { name: 'root', password: 'rootpw' })
+  await d.ok('/v3/auth/user/grant', { user: 'root', role: 'root' })
+  await d.ok('/v3/auth/enable')
+  const root = clientOf(d, await d.login('root', 'rootpw'))
   const user = async (name: string, ...perms: object[]) => {
     await root.ok('auth/user/add', { name, password: 'password' })
     await root.ok('auth/role/add', { name })
@@ -103,7 +111,7 @@ describe('the cluster decides', () => {
     const { q } = single()
     await q.ok('kv/put', { key: key('old'), value: b64('1') })
     const changes = [change('sale'), change('old', '')]
-    await q.start({ changes, message: 'Winter', companion: { key: b64('push'), value: b64('1') } })
+    await q.start({ changes, message: 'Winter', companion: { key: PUSHES, value: b64('1') } })
     await q.serve('OK')
     expect(await q.values()).toEqual({ sale: 'true' })
     const [last, ...earlier] = await q.history()
@@ -115,7 +123,7 @@ describe('the cluster decides', () => {
       summary: 'sale=true, old reset',
       trial: { latency_ms: expect.any(Number) },
     })
-    const { kvs } = await q.ok('kv/range', { key: b64('push') })
+    const { kvs } = await q.ok('kv/range', { key: PUSHES })
     expect(kvs).toMatchObject([{ mod_revision: last?.revision }])
   })
 
@@ -132,7 +140,7 @@ describe('the cluster decides', () => {
     await q.start()
     await q.serve('ERROR')
     const group = '{"users":0,"errorPpm":0,"clientErrorPpm":0,"redirectPpm":0,"latencyMs":0}'
-    const result = d.cluster.m1.get('shop/.rollout/last')
+    const result = d.cluster.m1.get(RESULT)
     expect(result?.replace(/"reason":"[^"]*"/, '"reason":""').replace(/\b\d+/g, '0')).toBe(
       '{"id":0,"state":"aborted","fields":["sale"],"hashes":["b5bea41b6c623f7c"],' +
         '"summary":"sale=true","user":"","message":"",' +
@@ -178,7 +186,7 @@ describe('the cluster decides', () => {
     await q.serve('OK', isInTrial)
     d.cluster.m1.partition()
     await q.serve('ERROR')
-    expect(d.cluster.m2.get('shop/.rollout/last')).toContain('"errorPpm":1000000')
+    expect(d.cluster.m2.get(RESULT)).toContain('"errorPpm":1000000')
   })
 
   test('a voter that gets stray reports cannot overrule the first', { tags: 'slow' }, async () => {
@@ -299,8 +307,9 @@ describe('a direct change wins', () => {
     const { q } = single()
     await q.ok('rollout/end', { prefix, id: await q.start() })
     await q.start()
-    expect(await q.ok('kv/deleterange', SHOP)).toMatchObject({ deleted: '1' })
-    expect((await q.history())[0]?.events).toMatchObject([{ type: 'DELETE' }])
+    expect(await q.ok('kv/deleterange', ALL)).toMatchObject({ deleted: '1' })
+    const { revisions } = await q.ok('history', { ...ALL, limit: 1 })
+    expect(revisions).toMatchObject([{ events: [{ type: 'DELETE' }] }])
     expect(await q.trial()).toBeUndefined()
   })
 
@@ -318,21 +327,21 @@ describe('a direct change wins', () => {
     while (m1.liveEngine.store.pendingJob !== null && restarts++ < 100) m1.restart()
     d.cluster.run(5000)
     expect(restarts).toBeGreaterThan(0)
-    expect((await q.ok('kv/range', SHOP)).kvs).toMatchObject([{ version: '1', mod_revision: '42' }])
+    expect((await q.ok('kv/range', ALL)).kvs).toMatchObject([{ version: '1', mod_revision: '42' }])
     expect(await q.trial()).toBeUndefined()
   })
 
   test('a rollback leaves the result of a rollout as it is', async () => {
     const { q } = single()
     await q.ok('rollout/end', { prefix, id: await q.start(), promote: true })
-    await q.ok('rollback', { ...SHOP, revision: 1 })
+    await q.ok('rollback', { ...ALL, revision: 1 })
     expect(await q.values()).toEqual({})
     expect(await q.rollout()).toMatchObject({ state: 'PROMOTED', reason: 'Promoted by hand.' })
   })
 })
 
 describe('starting and ending', () => {
-  test('only a refresh of exactly the prefix has the candidate', async () => {
+  test('only a refresh of exactly the prefix has the trial values', async () => {
     const { q } = single()
     const all = { key: 'AA==', range_end: 'AA==' }
     await q.start()
@@ -342,8 +351,10 @@ describe('starting and ending', () => {
     expect(await q.trial(all)).toMatchObject({ id })
   })
 
-  test('nobody can put a key in a folder named .rollout', async () => {
-    const { q } = single()
+  test('only root can put a key in a folder named .rollout', { tags: 'slow' }, async () => {
+    const { root, user } = await withUsers()
+    await root.ok('kv/put', { key: key('.rollout/last') })
+    const q = await user('ann', { permType: 'READWRITE', ...ALL })
     const keys = ['.rollout/last', 'a/.rollout/candidate', 'a.rollout/last', '.rollout/a/b']
     const reasons = []
     for (const name of keys)
@@ -352,22 +363,13 @@ describe('starting and ending', () => {
   })
 
   test.each(['"id":1e999', '"trial":{"users":1e999}', '"stages":"x"', '"fields":null'])(
-    'a result with %s, which an older release has stored, is ignored',
+    'a result with %s, which someone has stored by hand, is ignored',
     async (property) => {
-      const { d, q } = single()
-      const engine = d.cluster.m1.liveEngine
+      const { q } = single()
       const value =
         '{"id":1,"state":"aborted","fields":[],"hashes":[],"summary":"","user":"","message":"",' +
         `"reason":"","percent":0,"stages":[],"startedAt":0,"deadline":0,${property}}`
-      const { method, body } = put('shop/.rollout/last', value) as Pick<
-        PendingWrite,
-        'method' | 'body'
-      >
-      const write = { method, body, request: decodeWrite(method, body), deadline: Infinity }
-      const random = { bytes: (n: number) => new Uint8Array(n).fill(7), int: () => 0 }
-      engine.turn(() => engine.writes.addInternal(internalWrite(random, write)))
-      d.cluster.run(1000)
-      expect(d.cluster.m1.get('shop/.rollout/last')).toBe(value)
+      await q.ok('kv/put', { key: b64(RESULT), value: b64(value) })
       expect(await q.rollout()).toEqual({})
     },
   )
@@ -411,7 +413,8 @@ describe('starting and ending', () => {
     { changes: [change('a/b')] },
     { changes: [change('a'), change('a')] },
     { changes: [change('a', 'x'.repeat(MAX_ROLLOUT_BYTES))] },
-    { companion: { key: key('sale') } },
+    { companion: { key: key('payments') } },
+    { companion: { key: b64('_quorate/pushes/blog/') } },
     { stages: [51] },
     { stages: [0] },
     { stages: [10, 10] },
@@ -422,6 +425,107 @@ describe('starting and ending', () => {
     { ignore: ['everything'] },
   ])('invalid options are rejected (%#)', async (options) => {
     expect(await single().q.reason('rollout/start', { ...SALE, ...options })).toBe('invalidRollout')
+  })
+})
+
+describe('the rules of a write', { tags: 'slow' }, () => {
+  const inFormat = (maxFormat: number) =>
+    new Deployment({}, LOCAL_ORIGIN, new Cluster({ config: { maxFormat } }))
+
+  /** Proposes an entry without the checks before a proposal, as an older or lagging member does. */
+  function propose({ cluster }: Deployment, method: PendingWrite['method'], body: Uint8Array) {
+    const engine = cluster.leader.liveEngine
+    const write = { method, body, request: decodeWrite(method, body), deadline: Infinity }
+    const random = { bytes: (n: number) => new Uint8Array(n).fill(7), int: () => 0 }
+    engine.turn(() =>
+      engine.writes.addInternal({ ...internalWrite(random, write), time: cluster.now }),
+    )
+    cluster.run(1000)
+  }
+
+  test('a transaction that takes many slices is compared with the fields once', async () => {
+    const { d, q } = single()
+    const success = Array.from({ length: 128 }, (_, i) => ({ request_put: { key: key(`${i}`) } }))
+    await q.ok('kv/txn', { success })
+    await q.start()
+    const { rollouts } = d.cluster.m1.liveEngine
+    const workOf = async (compares: number) => {
+      const before = rollouts.work
+      const compare = Array(compares).fill({ ...SHOP, result: 'GREATER' })
+      await q.ok('kv/txn', { compare, failure: success.slice(1) })
+      return rollouts.work - before
+    }
+    expect([await workOf(1), await workOf(128)]).toEqual([32, 32])
+  })
+
+  test.each([
+    [6, { name: 'leaked' }],
+    [7, { name: 'leaked' }],
+    [7, { user: 'ann' }],
+  ])("in format %i, revoking the key %j aborts only its user's rollouts", async (format, body) => {
+    const { d, root, user } = await withUsers(inFormat(format))
+    const ann = await user('ann', EDIT_SHOP)
+    await root.ok('auth/apikey/create', { name: 'leaked', user: 'ann' })
+    await ann.start()
+    await root.start({ prefix: '' })
+    await root.ok('auth/apikey/revoke', body)
+    d.cluster.run(1000)
+    const reason = 'An API key of ann was revoked.'
+    expect(await root.rollout()).toMatchObject({ state: 'ABORTED', reason })
+    await ann.start()
+    d.cluster.run(1000)
+    expect(d.cluster.m1.liveEngine.rollouts.all.map((each) => each.user)).toEqual(['root', 'ann'])
+  })
+
+  test.each([
+    [6, { sale: 'true', '.rollout/last': expect.any(String) }],
+    [7, {}],
+  ])('in format %i, apply decides a promotion that races a revocation', async (format, values) => {
+    const { d, root } = await withUsers(inFormat(format))
+    await root.ok('auth/apikey/create', { name: 'leaked', user: 'root' })
+    const id = Number(await root.start())
+    for (const { liveEngine } of d.cluster.members) liveEngine.rolloutDriver.endTurn = () => {}
+    await root.ok('auth/apikey/revoke', { name: 'leaked' })
+    expect(await root.reason('rollout/end', { prefix, id, promote: true })).toBe('permissionDenied')
+    const { RolloutStep } = quorate.member
+    const step = { prefix: bytes('shop/'), id, step: 1, action: RolloutStep.Action.PROMOTE }
+    propose(d, Method.STEP_ROLLOUT, RolloutStep.encode(step).finish())
+    expect(await root.values()).toEqual(values)
+  })
+
+  test('a rollout with a hidden write, which an older member has accepted, is aborted', async () => {
+    const d = inFormat(6)
+    const q = clientOf(d)
+    await q.values()
+    const start = { prefix: bytes('shop/'), changes: [{ field: 'a' }], deadlineSeconds: 600 }
+    const companion = { key: bytes('shop/payments') }
+    propose(d, Method.START_ROLLOUT, encode('StartRolloutRequest', { ...start, companion }))
+    expect((await q.rollout()).reason).toBe('It would also write a key that it does not show.')
+  })
+
+  test('a companion cannot wait for a future push', async () => {
+    const companion = { key: PUSHES, mod_revision: 2 }
+    expect(await single().q.reason('rollout/start', { ...SALE, companion })).toBe('rolloutConflict')
+  })
+
+  test('a history has the results of the prefixes that are wholly in its range', async () => {
+    const { root, user } = await withUsers()
+    for (const prefix of ['', 'shop/', 'shop/eu/', 'shops/'].map((name) => b64(name)))
+      await root.ok('rollout/end', { prefix, id: await root.start({ prefix }) })
+    const reader = await user('reader', { permType: 'READ', ...SHOP })
+    const prefixes = async (range: object, q = reader) =>
+      (((await q.ok('history', range)).revisions ?? []) as { rollouts: Json[] }[]).flatMap(
+        ({ rollouts }) => rollouts.map((each) => text(each.prefix)),
+      )
+    expect(await reader.values()).toEqual({})
+    expect((await reader.history()).map(({ events }) => events)).toEqual([undefined, undefined])
+    expect(await prefixes(SHOP)).toEqual(['shop/eu/', 'shop/'])
+    expect(await prefixes({ ...SHOP, rollouts_only: true })).toEqual(['shop/'])
+    expect(await prefixes({ ...SHOP, range_end: key('s') })).toEqual(['shop/eu/'])
+    expect(await prefixes({ ...SHOP, key: key('f') })).toEqual([])
+    expect(await prefixes({ ...SHOP, range_end: key('s'), rollouts_only: true })).toEqual([])
+    expect(await prefixes({ key: prefix, rollouts_only: true })).toEqual([])
+    expect(await prefixes(ALL, root)).toEqual(['shops/', 'shop/eu/', 'shop/', ''])
   })
 })
 
@@ -459,7 +563,7 @@ describe('with users', { tags: 'slow' }, () => {
     const bob = await user('bob', { permType: 'READWRITE', key: key('sale') })
     const both = { changes: [change('sale'), change('secret')], message: 'hush' }
     expect(await bob.reason('rollout/start', { ...SALE, ...both })).toBe('permissionDenied')
-    const companion = { key: key('secret') }
+    const companion = { key: PUSHES }
     expect(await bob.reason('rollout/start', { ...SALE, companion })).toBe('permissionDenied')
     const id = await root.start(both)
     expect(await bob.reason('rollout/end', { prefix, id, promote: true })).toBe('permissionDenied')

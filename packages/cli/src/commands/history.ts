@@ -7,6 +7,7 @@ import {
   type Range,
 } from '@quorate/client'
 import type { Command } from 'commander'
+import { isResultKey } from '../../../../src/rollout/index.ts'
 import { connect } from '../connect.ts'
 import { CommandError } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
@@ -16,8 +17,7 @@ import { show } from '../output/show.ts'
 import { type Paint, paintFor, print, printable } from '../output/terminal.ts'
 import { isFolder, missingPrefix } from '../prefix-hint.ts'
 import { parseInteger, parseKeys, type RangeOptions, rangeOptions } from '../ranges.ts'
-import { formatFigures, formatState, nameOf } from '../rollout/describe.ts'
-import { resultOf } from '../rollout/state.ts'
+import { formatFigures, formatState, nameOf, toJson } from '../rollout/describe.ts'
 import { keyHistory, progressPolling, type Version } from '../versions.ts'
 
 interface HistoryOptions extends RangeOptions {
@@ -156,7 +156,8 @@ function rowsOf(item: Item): object[] {
     restored_revision: restoredRevision ?? undefined,
     truncated: truncated || undefined,
   }
-  return item.changes.map((change) => ({ revision, ...changeRow(change), ...origin }))
+  const ends = (item.rollouts ?? []).map((each) => ({ type: 'rollout', rollout: toJson(each) }))
+  return [...item.changes.map(changeRow), ...ends].map((row) => ({ revision, ...row, ...origin }))
 }
 
 /** Returns whether there was anything to print. */
@@ -175,22 +176,18 @@ async function printHistory(
       isCompacted = true
       await note(`History before revision ${item.compacted} has been compacted.`)
     } else {
-      const results = item.changes.map(({ key, entry }) =>
-        resultOf(key, entry?.value, item.revision),
-      )
+      const { rollouts = [] } = item
       // A result says all that the cluster's own message does.
-      const isRepeated =
-        results.some(Boolean) && /^Rollout (promot|abort)ed/.test(item.message ?? '')
+      const isRepeated = rollouts.some(({ overridden }) => !overridden)
       await print(formatOrigin(isRepeated ? { ...item, message: null } : item, paint))
       if (item.truncated) await note('  Some changes are not shown. Select fewer keys to see them.')
       // The previous values are gone after a compaction, so a diff would show every line as new.
-      for (const change of item.changes.filter((_, i) => !results[i]))
+      for (const change of item.changes.filter(({ key }) => !(item.rollouts && isResultKey(key))))
         await print(formatChange(change, withDiff && !isCompacted, paint))
-      for (const result of results)
-        if (result)
-          await print(
-            `  Result of ${nameOf(result)}:\n    ${formatState(result)}${formatFigures(result, '    ')}`,
-          )
+      for (const result of rollouts)
+        await print(
+          `  Result of ${nameOf(result)}:\n    ${formatState(result)}${formatFigures(result, '    ')}`,
+        )
     }
   }
   return !isEmpty

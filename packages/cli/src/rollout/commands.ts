@@ -84,7 +84,7 @@ export async function abort(prefix: string, { message }: { message?: string }, c
   const result = running
     ? await endRollout(client, prefix, running, { promote: false, message })
     : rollout
-  // Settle in any case, because readers may still have a candidate that has just ended.
+  // Settle in any case, because readers may still have the trial values.
   const revision = (running ? result : header)?.revision ?? 0n
   if (!result) return settleEnd(client, revision)
   await confirmEnd(command, client, result, { revision })

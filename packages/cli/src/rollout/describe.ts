@@ -58,7 +58,8 @@ export function formatNotes(prefix: string, status: GetRolloutResponse): string 
 }
 
 export function toJson(rollout: Rollout): object {
-  const { state, changes, started_at, deadline, revision, ...rest } = rollout
+  const { state, changes, started_at, deadline, revision, prefix, hashes, overridden, ...rest } =
+    rollout
   return {
     state: state.toLowerCase(),
     ...rest,

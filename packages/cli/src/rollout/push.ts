@@ -9,7 +9,7 @@ import { shellWord } from '../output/shell.ts'
 import { printable } from '../output/terminal.ts'
 import { nameOf } from './describe.ts'
 import { alreadyRunning } from './start.ts'
-import { type Result, readResults } from './state.ts'
+import { readResults } from './state.ts'
 
 export interface TrialOptions {
   readonly rollout?: boolean
@@ -89,7 +89,7 @@ export async function rejectAborted(
 }
 
 /** Reports whether a rollout has tried this value of a field. */
-function hasTried({ changes, hashes }: Result, name: string, json?: Uint8Array): boolean {
+function hasTried({ changes, hashes }: Rollout, name: string, json?: Uint8Array): boolean {
   const index = changes.findIndex(({ field }) => field === name)
   return hashes[index] === valueHash(json ?? new Uint8Array())
 }

@@ -4,29 +4,24 @@ import {
   EndRollout,
   GetRollout,
   type GetRolloutResponse,
+  History,
   type Rollout,
-  type RolloutGroup,
 } from '@quorate/client/rpc'
-import {
-  type GroupFigures,
-  isResultKey,
-  parseResult,
-  RESULT_KEY,
-  type RolloutResult,
-} from '../../../../src/rollout/index.ts'
+import { isResultKey } from '../../../../src/rollout/index.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { shellWord, suggest } from '../output/shell.ts'
 import { hasReason } from '../reason.ts'
 
 /** How many earlier results of a prefix are searched. */
-const MAX_RESULTS = 100
+const MAX_RESULTS = 100n
 
 /** A restored cluster can reuse an ID, so the start time identifies a rollout too, once known. */
 export type RolloutId = Pick<Rollout, 'id'> & Partial<Pick<Rollout, 'started_at'>>
 
-/** Reports whether only the cluster can put a key. */
+/** Reports whether a key belongs to the cluster's rollouts, and so is not exported or imported. */
 export function isReserved(key: Uint8Array): boolean {
-  return /(^|\/)\.rollout\/[^/]*$/.test(Buffer.from(key).toString())
+  const text = Buffer.from(key).toString()
+  return isResultKey(text) || /(^|\/)\.rollout\/[^/]*$/.test(text)
 }
 
 export function getRollout(
@@ -48,9 +43,12 @@ export function readStatus(client: Client, prefix: string): Promise<GetRolloutRe
 
 /** Rethrows an error, and explains it if the server lacks the call. */
 export function explainUnsupported(error: unknown): never {
-  if (!isUnsupported(error)) throw error
+  throw isUnsupported(error) ? outdated('run') : error
+}
+
+function outdated(verb: string): CommandError {
   const advice = `Upgrade it with "${suggest('deploy')}".`
-  throw new CommandError('this server cannot run rollouts', EXIT.error, advice)
+  return new CommandError(`this server cannot ${verb} rollouts`, EXIT.error, advice)
 }
 
 function isUnsupported(error: unknown): boolean {
@@ -97,44 +95,15 @@ export async function endRollout(
   }
 }
 
-/** An ended rollout. It has the hashes of its values instead of the values. */
-export type Result = Rollout & Pick<RolloutResult, 'hashes'>
-
 /** Returns the latest results in a prefix's history, newest first. */
-export async function readResults(client: Client, prefix: string): Promise<Result[]> {
-  const { revisions } = await client.history(prefix + RESULT_KEY, { limit: MAX_RESULTS })
-  return revisions.flatMap(({ changes }) =>
-    changes.flatMap(({ key, entry, revision }) => resultOf(key, entry?.value, revision) ?? []),
-  )
-}
-
-/** Returns undefined unless the key holds a result. */
-export function resultOf(
-  key: string,
-  json: Uint8Array | undefined,
-  revision: bigint,
-): Result | undefined {
-  const result = json && isResultKey(key) ? parseResult(json) : undefined
-  if (result === undefined) return undefined
-  const { id, state, fields, startedAt, deadline, trial, control, ...rest } = result
-  return {
-    ...rest,
-    id: BigInt(id),
-    state: state === 'promoted' ? 'PROMOTED' : 'ABORTED',
-    changes: fields.map((field) => ({ field, value: new Uint8Array(), mod_revision: 0n })),
-    started_at: BigInt(startedAt),
-    deadline: BigInt(deadline),
-    revision,
-    ...(trial && control && { trial: groupOf(trial), control: groupOf(control) }),
-  }
-}
-
-function groupOf(figures: GroupFigures): RolloutGroup {
-  return {
-    users: figures.users,
-    error_ppm: figures.errorPpm,
-    client_error_ppm: figures.clientErrorPpm,
-    redirect_ppm: figures.redirectPpm,
-    latency_ms: figures.latencyMs,
-  }
+export async function readResults(client: Client, prefix: string): Promise<Rollout[]> {
+  const { revisions } = await client.call(History, {
+    key: Buffer.from(prefix || '\0'),
+    range_end: Buffer.from(prefix.replace(/\/$/, '0') || '\0'),
+    limit: MAX_RESULTS,
+    rollouts_only: true,
+  })
+  // Release 0.3.0 ignores the option. A push must not conclude that nothing was aborted.
+  if (revisions.some(({ events }) => events.length > 0)) throw outdated('list')
+  return revisions.flatMap(({ rollouts }) => rollouts)
 }

@@ -356,8 +356,7 @@ test('config rollback validates, ends a rollout, and leaves other nested keys al
   const line = `config rollback shop/ --to ${revision}`
   expect(await run(line)).toMatchObject(failure('no HTML'))
   expect((await run(line, '--no-verify')).err).toContain('Ended the rollout of slug="a"')
-  const result = { '.rollout/last': expect.objectContaining({ state: 'aborted' }) }
-  expect(await stored()).toEqual({ checkout: true, banner: '<', 'eu/tax': 1, ...result })
+  expect(await stored()).toEqual({ checkout: true, banner: '<', 'eu/tax': 1 })
   expect((await run('config history shop/')).out).toContain(`Roll back to revision ${revision}`)
 })
 

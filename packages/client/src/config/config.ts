@@ -257,7 +257,7 @@ export class Config<Input, Output = Input> {
   /**
    * Lists the changes under the configuration's prefix, newest first, with the time, user and
    * message of each. It works like `q.history`, and the key of each change is the field's name.
-   * The end of a rollout also changes the key `.rollout/last`, which has its result as JSON.
+   * The end of a rollout is a revision too, with its result in `rollouts`.
    *
    * ```ts
    * for (const { revision, user, message } of (await config.history({ limit: 10 })).revisions)

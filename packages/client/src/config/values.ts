@@ -8,8 +8,6 @@ export type Validation =
   | { readonly value: unknown; readonly issues?: undefined }
   | { readonly value?: undefined; readonly issues: readonly ConfigIssue[] }
 
-/** The keys that the cluster keeps under a configuration's prefix. They are not fields. */
-export const ROLLOUT_KEYS = '.rollout/'
 /** How many issues are kept for one value. A long list can have one for each item. */
 const MAX_ISSUES = 20
 /** The maximum nesting of a value. It also stops the traversal of a circular value. */

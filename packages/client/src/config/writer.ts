@@ -24,7 +24,7 @@ import {
   type ConfigSetOptions,
   RESET,
 } from './types.ts'
-import { frozenCopy, isFieldName, jsonIssue, parse, ROLLOUT_KEYS } from './values.ts'
+import { frozenCopy, isFieldName, jsonIssue, parse } from './values.ts'
 
 /** A configuration's definition and cluster. */
 export interface ConfigTarget {
@@ -71,7 +71,7 @@ export async function rollbackConfig(
   const { changes } = await keys.rollback(ALL, revision, { dryRun: true, signal, timeout })
   const fields = changes.filter(({ key }) => schemaOf(definition, key))
   // The definition cannot vouch for other keys under the prefix, so do not restore them unasked.
-  const others = changes.filter(({ key }) => !isFieldName(key) && !key.startsWith(ROLLOUT_KEYS))
+  const others = changes.filter(({ key }) => !isFieldName(key))
   rejectIssues(
     definition,
     others.map(({ key }) => ({ path: [key], message: NOT_A_FIELD })),
@@ -204,7 +204,9 @@ function runUpdate(
   for (const [name, json] of changes) {
     used.add(name)
     const before = stored.get(name)?.value
-    if (before && JSON.stringify(parse(name, before).value) === json) changes.delete(name)
+    // An unchanged field is written too, which ends its rollout. It keeps its exact text.
+    if (before && JSON.stringify(parse(name, before).value) === json)
+      changes.set(name, toText(before))
     else if (roundsInteger(before, json))
       throw new ConfigError('FAILED_PRECONDITION', summaryOf(definition), [
         { path: [name], message: ROUNDED },

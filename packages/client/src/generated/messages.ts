@@ -486,6 +486,9 @@ export interface Rollout {
   readonly control?: RolloutGroup
   readonly revision: bigint
   readonly summary: string
+  readonly prefix: Uint8Array
+  readonly hashes: readonly string[]
+  readonly overridden: boolean
 }
 export const Rollout: Message<Rollout> = {
   id: [1, 'int64'],
@@ -502,6 +505,9 @@ export const Rollout: Message<Rollout> = {
   control: [12, () => RolloutGroup],
   revision: [13, 'int64'],
   summary: [14, 'string'],
+  prefix: [20, 'bytes'],
+  hashes: [21, 'string', 'list'],
+  overridden: [22, 'bool'],
 }
 
 export interface RolloutGroup {
@@ -583,6 +589,7 @@ export interface HistoryRequest {
   readonly max_revision: bigint
   readonly limit: bigint
   readonly keys_only: boolean
+  readonly rollouts_only: boolean
 }
 export const HistoryRequest: Message<HistoryRequest> = {
   key: [1, 'bytes'],
@@ -590,6 +597,7 @@ export const HistoryRequest: Message<HistoryRequest> = {
   max_revision: [3, 'int64'],
   limit: [4, 'int64'],
   keys_only: [5, 'bool'],
+  rollouts_only: [6, 'bool'],
 }
 
 export interface RevisionChanges {
@@ -601,6 +609,7 @@ export interface RevisionChanges {
   readonly restored_revision: bigint
   readonly events: readonly Event[]
   readonly truncated: boolean
+  readonly rollouts: readonly Rollout[]
 }
 export const RevisionChanges: Message<RevisionChanges> = {
   revision: [1, 'int64'],
@@ -611,6 +620,7 @@ export const RevisionChanges: Message<RevisionChanges> = {
   restored_revision: [6, 'int64'],
   events: [7, () => Event, 'list'],
   truncated: [8, 'bool'],
+  rollouts: [9, () => Rollout, 'list'],
 }
 
 export interface HistoryResponse {

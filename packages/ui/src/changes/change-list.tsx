@@ -3,12 +3,12 @@ import type { Change } from '@quorate/client'
 import { ArrowRight } from 'lucide'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
+import { isResultKey } from '../../../../src/rollout/index.ts'
 import { type Raw, toRaw } from '../keys/raw.ts'
 import { Icon } from '../parts/icon.tsx'
 import { Badge } from '../parts/layout.tsx'
 import { hrefOf } from '../router.ts'
 import { Diff } from './diff.tsx'
-import { isResultKey } from './rollout-result.ts'
 import { shortKey } from './scope.ts'
 
 const TONES = { create: 'good', update: 'accent', delete: 'danger' } as const

@@ -1,7 +1,9 @@
 /** One revision: who made it, when and why, what it changed, and the ways to undo it. */
 import type { HistoryRevision } from '@quorate/client'
+import type { Rollout } from '@quorate/client/rpc'
 import { FlaskConical, History, type IconNode, Pencil, TimerOff, Undo2 } from 'lucide'
 import { useMemo } from 'preact/hooks'
+import { isResultKey } from '../../../../src/rollout/index.ts'
 import { formatKeyCount, formatMessage, type Raw, rawOf, toRaw } from '../keys/raw.ts'
 import { Icon } from '../parts/icon.tsx'
 import { Menu } from '../parts/menu.tsx'
@@ -10,7 +12,6 @@ import { hrefOf } from '../router.ts'
 import type { Session } from '../session.ts'
 import { ChangeList, kindOf } from './change-list.tsx'
 import type { RollbackTarget } from './rollback-dialog.tsx'
-import { isResultKey, type RolloutResult, resultOf } from './rollout-result.ts'
 import { Result } from './rollouts.tsx'
 import { commonScope, isEverything, mayRestore, type Scope, shortKey } from './scope.ts'
 
@@ -35,14 +36,14 @@ interface RevisionProps {
 
 export function Revision(props: RevisionProps) {
   const { session, entry, keys, compactRevision, layout, onRollback } = props
-  const { revision, time, user, message, cause, truncated } = entry
+  const { revision, time, user, message, cause, truncated, rollouts = [] } = entry
   // Every update of the timeline reads the same changes again. Keep them, and so their diffs.
-  const { results, listed, changes } = useMemo(
+  const { listed, changes } = useMemo(
     () => splitChanges(entry),
     [revision, compactRevision, entry.changes.length],
   )
   // A direct write that ends a rollout has its own message. The cluster's repeats the reason.
-  const rollout = results.find(({ state }) => message?.startsWith(`Rollout ${state}`))
+  const rollout = rollouts.find(({ overridden }) => !overridden)
   const isCompact = layout === 'compact'
   // A rollback cannot bring back the keys of a lease.
   const isUndoable =
@@ -121,13 +122,8 @@ export function Revision(props: RevisionProps) {
         hidesKeys={'key' in keys}
         actionFor={(key) => !isCompact && isUndoable && changes.length > 1 && undoKey(key)}
       />
-      {results.map((result) => (
-        <Result
-          key={result.prefix}
-          result={result}
-          compact={isCompact}
-          isOwn={result === rollout}
-        />
+      {rollouts.map((result) => (
+        <Result key={toRaw(result.prefix)} result={result} compact={isCompact} />
       ))}
       {truncated && !isCompact && (
         <p class="hint">
@@ -139,17 +135,14 @@ export function Revision(props: RevisionProps) {
   )
 }
 
-/** Separates the results of rollouts from the changes to list, and those that can be undone. */
-function splitChanges({ changes }: HistoryRevision) {
-  return {
-    results: changes.flatMap((change) => resultOf(change) ?? []),
-    listed: changes.filter((change) => !resultOf(change)),
-    changes: changes.filter(({ keyBytes }) => !isResultKey(toRaw(keyBytes))),
-  }
+/** Returns the changes to list, and those that can be undone. */
+function splitChanges({ changes: all, rollouts }: HistoryRevision) {
+  const changes = all.filter(({ keyBytes }) => !isResultKey(toRaw(keyBytes)))
+  return { listed: rollouts ? changes : all, changes }
 }
 
-function titleOf({ state, message }: RolloutResult): string {
-  return `Rollout ${state}${message && `: ${formatMessage(message)}`}`
+function titleOf({ state, message }: Rollout): string {
+  return `Rollout ${state.toLowerCase()}${message && `: ${formatMessage(message)}`}`
 }
 
 function nameOf(keys: Scope): string {

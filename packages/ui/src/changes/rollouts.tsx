@@ -1,9 +1,8 @@
 /** Shows the result and the figures of a rollout. */
-import type { GroupFigures } from '../../../../src/rollout/index.ts'
-import { formatMessage } from '../keys/raw.ts'
+import type { Rollout, RolloutGroup } from '@quorate/client/rpc'
+import { formatMessage, toRaw } from '../keys/raw.ts'
 import { Badge } from '../parts/layout.tsx'
 import { hrefOf } from '../router.ts'
-import type { RolloutResult } from './rollout-result.ts'
 import { shortKey } from './scope.ts'
 
 /** Enough for the names and shortened values of all fields. */
@@ -18,19 +17,18 @@ export const formatReason = (reason: string) =>
     .map((part, i) => (i % 2 === 0 ? part : <code key={i}>{part}</code>))
 
 interface ResultProps {
-  readonly result: RolloutResult
+  readonly result: Rollout
   readonly compact: boolean
-  /** The revision's subject is this rollout, and not a direct write that ended it. */
-  readonly isOwn: boolean
 }
 
-export function Result({ result, compact, isOwn }: ResultProps) {
-  const { prefix, state, summary, user, message, reason, percent } = result
+export function Result({ result, compact }: ResultProps) {
+  const { summary, user, message, reason, percent, overridden } = result
+  const [prefix, state] = [toRaw(result.prefix), result.state.toLowerCase()]
   return (
     <div class="key-change rollout-result">
       <div class="key-line">
         <Badge tone={state === 'promoted' ? 'good' : 'warning'}>
-          {isOwn ? state : `rollout ${state}`}
+          {overridden ? `rollout ${state}` : state}
         </Badge>
         <a class="mono" href={hrefOf({ page: 'config', prefix, query: '' })}>
           {shortKey(prefix)} {formatSummary(summary)}
@@ -42,7 +40,7 @@ export function Result({ result, compact, isOwn }: ResultProps) {
           <p class="hint">
             Started{user && ' by '}
             <bdi>{formatMessage(user)}</bdi>
-            {message && !isOwn && ` (${formatMessage(message)})`}. It ended{' '}
+            {message && overridden && ` (${formatMessage(message)})`}. It ended{' '}
             {percent === 0 ? 'before the first stage' : `at ${percent}% of users`}.
           </p>
           <Figures {...result} />
@@ -55,17 +53,17 @@ export function Result({ result, compact, isOwn }: ResultProps) {
 const share = (ppm: number) =>
   ppm > 0 && ppm < 1000 ? 'under 0.1%' : `${Number((ppm / 10_000).toFixed(1))}%`
 
-const MEASURES: Readonly<Record<string, (group: GroupFigures) => string>> = {
-  'Failed requests': ({ errorPpm }) => share(errorPpm),
-  'Rejected requests (4xx)': ({ clientErrorPpm }) => share(clientErrorPpm),
-  Redirects: ({ redirectPpm }) => share(redirectPpm),
-  'Mean response time': ({ latencyMs }) => `${latencyMs.toLocaleString('en')} ms`,
+const MEASURES: Readonly<Record<string, (group: RolloutGroup) => string>> = {
+  'Failed requests': ({ error_ppm }) => share(error_ppm),
+  'Rejected requests (4xx)': ({ client_error_ppm }) => share(client_error_ppm),
+  Redirects: ({ redirect_ppm }) => share(redirect_ppm),
+  'Mean response time': ({ latency_ms }) => `${latency_ms.toLocaleString('en')} ms`,
 }
 
 /** Compares both groups. A group without users has no rates, because 0% would look healthy. */
-export function Figures({ trial, control }: Pick<RolloutResult, 'trial' | 'control'>) {
+export function Figures({ trial, control }: Pick<Rollout, 'trial' | 'control'>) {
   if (!trial?.users && !control?.users) return null
-  const row = (title: string, format: (group: GroupFigures) => string, none = 'no data') => (
+  const row = (title: string, format: (group: RolloutGroup) => string, none = 'no data') => (
     <tr key={title}>
       <th scope="row">{title}</th>
       {[trial, control].map((group, i) => (

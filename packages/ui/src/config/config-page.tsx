@@ -7,6 +7,7 @@ import { Card, EmptyState, PageHeader } from '../parts/layout.tsx'
 import { hrefOf } from '../router.ts'
 import { Form, type FormProps } from './form.tsx'
 import { formOf, usePrefixes } from './prefixes.tsx'
+import { useRollout } from './trial.ts'
 
 const RECENT_REVISIONS = 5
 
@@ -39,21 +40,32 @@ export function ConfigPage({ session, prefix: chosen, query }: FormProps) {
           </EmptyState>
         </Card>
       )}
-      {prefix !== undefined && (
-        <div class="config" key={prefix}>
-          <Form {...{ session, prefix, query }} />
-          <Card
-            title="Recent changes"
-            actions={
-              <a class="button small" href={hrefOf({ page: 'changes', prefix })}>
-                View all
-              </a>
-            }
-          >
-            <Timeline session={session} keys={{ prefix }} limit={RECENT_REVISIONS} compact />
-          </Card>
-        </div>
-      )}
+      {prefix !== undefined && <Configuration key={prefix} {...{ session, prefix, query }} />}
+    </div>
+  )
+}
+
+function Configuration({ session, prefix, query }: FormProps) {
+  const status = useRollout(session, prefix)
+  // An abort changes no key that the user can watch, so the timeline starts again after one.
+  const aborted = status.rollout?.state === 'ABORTED' && status.rollout.id
+  const link = (
+    <a class="button small" href={hrefOf({ page: 'changes', prefix })}>
+      View all
+    </a>
+  )
+  return (
+    <div class="config">
+      <Form {...{ session, prefix, query, status }} />
+      <Card title="Recent changes" actions={link}>
+        <Timeline
+          key={aborted}
+          session={session}
+          keys={{ prefix }}
+          limit={RECENT_REVISIONS}
+          compact
+        />
+      </Card>
     </div>
   )
 }

@@ -19,7 +19,7 @@ import { Records } from './records.tsx'
 import { countChanges, obstacleOf, Review, type ReviewProps } from './review.tsx'
 import { RolloutCard } from './rollout.tsx'
 import { ABSENT, type Configuration, textOf, useConfiguration } from './stored.ts'
-import { type Trial, trialOf, useRollout } from './trial.ts'
+import { type Trial, trialOf, type useRollout } from './trial.ts'
 
 export interface FormProps {
   readonly session: Session
@@ -28,9 +28,11 @@ export interface FormProps {
   readonly query: string
 }
 
-export function Form({ session, prefix, query }: FormProps) {
+type Status = ReturnType<typeof useRollout>
+
+export function Form({ session, prefix, query, status }: FormProps & { readonly status: Status }) {
   const { config, failure, reload, onWritten } = useConfiguration(session, prefix)
-  const { rollout, rejections, error, refresh } = useRollout(session, prefix)
+  const { rollout, rejections, error, refresh } = status
   const trial = trialOf(rollout)
   const top = useRef<HTMLDivElement>(null)
   const [hasStarted, setStarted] = useState(false)

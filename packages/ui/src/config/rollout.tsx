@@ -1,5 +1,5 @@
 /** The card of a prefix's rollout: its progress while it runs, and its result afterwards. */
-import { EndRollout, type Rollout, type RolloutGroup } from '@quorate/client/rpc'
+import { EndRollout, type Rollout } from '@quorate/client/rpc'
 import { CircleCheck, LoaderCircle } from 'lucide'
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { Figures, formatReason, formatSummary } from '../changes/rollouts.tsx'
@@ -37,15 +37,6 @@ interface Props {
   readonly config: Configuration | null
   readonly refresh: () => void
 }
-
-const figuresOf = (group: RolloutGroup | undefined) =>
-  group && {
-    users: group.users,
-    errorPpm: group.error_ppm,
-    clientErrorPpm: group.client_error_ppm,
-    redirectPpm: group.redirect_ppm,
-    latencyMs: group.latency_ms,
-  }
 
 export function RolloutCard(props: Props) {
   const { session, prefix, rollout } = props
@@ -95,7 +86,7 @@ export function RolloutCard(props: Props) {
         <p role="status" class={isRunning ? '' : 'verdict'}>
           <b>{describeState(rollout)}</b> {formatReason(reason)}
         </p>
-        <Figures trial={figuresOf(rollout.trial)} control={figuresOf(rollout.control)} />
+        <Figures {...rollout} />
         {isRunning ? (
           <p class="hint">
             The cluster runs this rollout, so you can close the page. It undoes the change if it

@@ -2,7 +2,7 @@
 import type { Entry } from '@quorate/client'
 import { History, KeyRound, Pencil, Trash2 } from 'lucide'
 import { useEffect, useMemo, useState } from 'preact/hooks'
-import { isResultKey } from '../changes/rollout-result.ts'
+import { isResultKey } from '../../../../src/rollout/index.ts'
 import { Timeline } from '../changes/timeline.tsx'
 import { FormLink, formFor, usePrefixes } from '../config/prefixes.tsx'
 import { useExpiry } from '../leases/expiry.ts'

@@ -27,9 +27,7 @@ const field = (page: Page, name: string) => page.getByRole('group', { name, exac
 const dialog = (page: Page) => page.getByRole('dialog')
 const subjects = (page: Page) => page.locator('.subject').allTextContents()
 const values = async (prefix: string) =>
-  (await q.getAll({ prefix }))
-    .filter(({ key }) => !key.includes('/.rollout/'))
-    .map((entry) => `${entry.key}=${entry.text()}`)
+  (await q.getAll({ prefix })).map((entry) => `${entry.key}=${entry.text()}`)
 const rolloutOf = async (prefix: string) =>
   (await q.call(rpc.GetRollout, { prefix: bytes(prefix) })).rollout
 
@@ -77,10 +75,13 @@ test('rolls out a change, and keeps showing why the cluster aborted it', async (
   await card(page, 'aborted').waitFor()
   const reason = (await rolloutOf('shop/'))?.reason.replaceAll('`', '') ?? ''
   expect(reason).toContain('fail')
+  await page.getByRole('article').getByText(reason).waitFor()
   await page.reload()
   await card(page, 'aborted').getByText(reason).waitFor()
   await page.getByRole('article').getByText(reason).waitFor()
-  expect(await subjects(page)).toEqual(['Rollout aborted: Sell more', 'Round up', 'Plan the sale'])
+  await expect
+    .poll(() => subjects(page))
+    .toEqual(['Rollout aborted: Sell more', 'Round up', 'Plan the sale'])
   expect(await values('shop/')).toEqual(['shop/discount=21'])
   await card(page, 'aborted').getByRole('link', { name: 'View in the history' }).click()
   await page.getByRole('article').getByRole('row', { name: 'Failed requests' }).waitFor()
@@ -173,7 +174,7 @@ test('promotes by hand, and warns only if a change or a rollback ends the rollou
   expect(await values('team/')).toEqual(['team/a/banner="Hello"'])
   expect(await page.locator('main').textContent()).not.toMatch(/\u202e|"state"/)
 
-  await page.goto(`${url}/ui#/key/team/a/.rollout/last`)
+  await page.goto(`${url}/ui#/key/_quorate/rollouts/team/a/`)
   await page.getByText('Rollout promoted: First').waitFor()
   expect(await page.getByRole('button', { name: /^Edit|for revision/ }).count()).toBe(0)
 })

@@ -89,7 +89,11 @@ export const RPC_ROWS: Readonly<Record<RpcName, readonly [Row, ...Row[]]>> = {
   StartRollout: [
     row(WRITERS, { prefix, changes: [{ field: 'k' }] }),
     row(EDITORS, { prefix, changes: [{ field: 'k', mod_revision: 3 }], guarded: true }),
-    row(ROOTS, { prefix, changes: [{ field: 'k' }], companion: { key: b64('other') } }),
+    row(ROOTS, {
+      prefix,
+      changes: [{ field: 'k' }],
+      companion: { key: b64(`_quorate/pushes/${atob(prefix)}`) },
+    }),
   ],
   EndRollout: [
     row(EDITORS, { prefix: ROLLOUT_PREFIX, id: ROLLOUT_ID }),

@@ -1,10 +1,9 @@
 /** A restore or an older release can leave any value in the key of a rollout's result. */
 import { expect, test } from 'vitest'
-import { bytes } from '../../../test/harness/encoding.ts'
-import { resultOf } from '../src/changes/rollout-result.ts'
+import { parseResult, prefixOfResult } from '../../src/rollout/index.ts'
+import { bytes } from '../harness/encoding.ts'
 
-const parse = (json: string, key = 'shop/.rollout/last') =>
-  resultOf({ keyBytes: bytes(key), entry: { value: bytes(json) } })
+const parse = (json: string) => parseResult(bytes(json))
 
 test.each(['', 'null', '[]', '{"state":"running"}', '['.repeat(50_000)])(
   'does not take value %# for a result',
@@ -17,8 +16,9 @@ const RESULT = {
 }
 
 test('finds a result only in its own key', () => {
-  expect(parse(JSON.stringify(RESULT))).toEqual({ ...RESULT, prefix: 'shop/' })
-  expect(parse(JSON.stringify(RESULT), 'shop/my.rollout/last')).toBeUndefined()
+  expect(parse(JSON.stringify(RESULT))).toEqual(RESULT)
+  const keys = ['_quorate/rollouts/a/', 'a/.rollout/last', '_quorate/rollouts/a', 'a.rollout/last']
+  expect(keys.map(prefixOfResult)).toEqual(['a/', 'a/', null, null])
 })
 
 test.each([
