@@ -1,5 +1,5 @@
 /**
- * The result of a rollout, as it is stored in JSON. Apply writes it, so a change to its layout needs
+ * The result of a rollout, as stored in JSON. Apply writes it, so a change to its layout needs
  * a new cluster format. Only members parse it. Clients receive it as a Rollout message.
  */
 import { sha256 } from '@noble/hashes/sha2.js'
@@ -10,7 +10,7 @@ import type { GroupFigures } from './types.ts'
 export const RESULT_KEY_PREFIX = '_quorate/rollouts/'
 /** In cluster format 6, it is the value of `shop/.rollout/last`. */
 export const OLD_RESULT_KEY = '.rollout/last'
-/** The record of a prefix's last `config push`. A promotion can write it, but no other extra key. */
+/** The record of a prefix's last `config push`. It is the only extra key of a promotion. */
 export const PUSH_KEY_PREFIX = '_quorate/pushes/'
 
 export interface RolloutResult {

@@ -1,5 +1,5 @@
 /**
- * The rollouts of the upgrade test. They run in a named cluster, whose members the workload compares
+ * The rollouts of the upgrade test. They run in a cluster whose members the workload compares
  * by their HashKV after each phase.
  */
 import assert from 'node:assert/strict'

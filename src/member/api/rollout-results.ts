@@ -1,5 +1,5 @@
 /**
- * Reads the results of rollouts. They are stored outside their prefix, but belong to it: the history
+ * Reads the results of rollouts. They are outside their prefix, but belong to it: the history
  * of a range includes the results of each prefix that lies wholly within the range.
  */
 import { compareBytes, EMPTY, equalBytes, textOf } from '../../base/bytes.ts'

@@ -90,7 +90,7 @@ export class Rollouts {
     return this.#all
   }
 
-  /** The work that entries have caused here so far, in rows. It counts toward the applier's batch. */
+  /** The work that entries have caused here, in rows. It counts toward the applier's batch. */
   get work(): number {
     return this.#work
   }

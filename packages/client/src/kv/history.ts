@@ -35,7 +35,7 @@ export interface HistoryRevision {
   /** The revision that a rollback restored, or null. */
   readonly restoredRevision: bigint | null
   readonly changes: readonly Change[]
-  /** Set if the revision ended rollouts of prefixes in the range. It may then have no `changes`. */
+  /** Set if it ended rollouts of prefixes in the range. It may then have no `changes`. */
   readonly rollouts?: readonly Rollout[]
   /** Whether some changes were omitted because they do not fit in a page. */
   readonly truncated: boolean
