@@ -97,15 +97,14 @@ export class Leader implements CommitView {
     // The log stands still during a transfer, so that the successor can reach its end.
     if (this.#successor !== NO_MEMBER) return false
     this.#appendFirstEntry()
-    if (type === EntryType.ConfChange) {
-      if (this.pendingChange !== null) return this.propose(EntryType.Normal, NO_OP)
-      this.#lastChange = logIndex(log.lastIndex + 1)
-    }
+    const isChange = type === EntryType.ConfChange
+    if (isChange && this.pendingChange !== null) return this.propose(EntryType.Normal, NO_OP)
     const bytes = batch.reduce((sum, data) => sum + data.length, 0)
     // A batch of any size fits into an empty backlog, or it could never be proposed.
     const space =
       this.#backlogBytes === 0 ? Infinity : config.maxUncommittedBytes - this.#backlogBytes
     if (bytes > Math.max(space, 0)) return false
+    if (isChange) this.#lastChange = logIndex(log.lastIndex + 1)
     this.#backlogBytes += bytes
     this.#append(type, batch)
     this.#replicate()

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { Prng } from '../harness/prng.ts'
 import { seeds } from '../harness/seed.ts'
-import { id } from './encode.ts'
+import { id, parseChange } from './encode.ts'
 import { logPairs, range } from './inputs.ts'
 import { syncedLeader, TestNode } from './node.ts'
 
@@ -221,6 +221,13 @@ describe('the budget for unapplied proposals', () => {
         ])
       }
     }
+  })
+
+  test('leaves no membership change pending if it drops one', () => {
+    const node = syncedLeader(PAIR, { maxUncommittedBytes: 3 })
+    node.propose('old')
+    expect(node.raft.proposeConfChange(parseChange('AddNode(3)'))).toBe('proposal dropped')
+    expect(node.raft.confChangePending).toBe(false)
   })
 
   test.each(['becomeLeader', 'becomeSyncedLeader'] as const)(
