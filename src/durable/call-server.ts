@@ -5,7 +5,7 @@
  *
  * While a deferred call is running, NEXT returns every few seconds as a heartbeat. Work whose
  * duration depends on the data therefore needs no timeout, and the edge still detects a failed
- * member.
+ * member. If the polls stop, the member drops the work.
  */
 import { errorFields } from '../errors/index.ts'
 import {
@@ -41,6 +41,8 @@ class Slot {
   working = false
   /** Identifies the call once it has been deferred. */
   ticket = 0n
+  /** When the edge was last told to poll for the response. */
+  deferredAt = Number.POSITIVE_INFINITY
   /**
    * Wakes the NEXT call that is polling for this response. A later poll replaces an earlier one.
    */
@@ -130,8 +132,10 @@ export class CallServer {
           else sendSoon()
         },
         (i) => {
-          onWorking(slots[i] as Slot)
+          const slot = slots[i] as Slot
+          onWorking(slot)
           send()
+          return slot.wake !== null || this.#clock.now() - slot.deferredAt < UNCLAIMED_RESPONSE_MS
         },
         // The member rejects a queued call before it times out, so the edge does not need to try
         // another member.
@@ -168,6 +172,7 @@ export class CallServer {
       slot.ticket = ++this.#lastTicket
       this.#deferred.set(slot.ticket, slot)
     }
+    slot.deferredAt = this.#clock.now()
     if (slot.response !== null) this.#expireLater(slot)
     const next = Continuation.encode({ ticket: fromU64(slot.ticket) }).finish()
     return { deferred: true, next, size, working: slot.working }

@@ -78,7 +78,7 @@ export const BATCH_RESPONSE_BYTES = 1.5 * MiB
 
 /**
  * How long a member keeps a deferred response for the edge to fetch. If exceeded: the response is
- * dropped.
+ * dropped, even if it is still being built.
  */
 export const UNCLAIMED_RESPONSE_MS = 10_000
 

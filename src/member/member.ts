@@ -300,14 +300,12 @@ export class Member {
    * Handles a batch of calls from the edge. `reply` is called once per call, in this turn or a
    * later one. It receives the `account` to charge if the response is kept in memory.
    *
-   * Two optional callbacks report progress before the reply. `working` may be called repeatedly for
-   * a long-running call. `queued` is called when a call starts waiting for memory or for other
-   * large responses to finish.
+   * Two optional callbacks report progress before the reply. See `Reply`.
    */
   calls(
     batch: readonly Call[],
     reply: (i: number, response: CallResponse, account: Account) => void,
-    working?: (i: number) => void,
+    working?: (i: number) => boolean,
     queued?: (i: number) => void,
   ): void {
     // Use `bind`, because a closure would keep the whole batch in memory until its last call ends.

@@ -27,7 +27,7 @@ let batch: {
 beforeEach(() => {
   vi.useFakeTimers()
   budget = new MemoryBudget(80 * MiB, durableClock)
-  const calls: Member['calls'] = (list, reply, working = () => {}) => {
+  const calls: Member['calls'] = (list, reply, working = () => true) => {
     batch = { calls: list, reply: (i, response) => reply(i, response, ACCOUNT), working }
   }
   const member = { leaderName: 'm1', boot: 1n, memory: budget.forMember('a/m1'), calls }

@@ -73,9 +73,7 @@ export class WriteResponses {
     const reply: Reply = (response) => {
       for (const r of write.replies) r(response)
     }
-    const working = (): void => {
-      for (const r of write.replies) r.working?.()
-    }
+    const working = (): boolean => reportWorking(write)
     if (outcome.error !== null) {
       reply(rejectedWrite(outcome.error, true))
       return
@@ -149,9 +147,7 @@ export class WriteResponses {
       },
       fail,
       deadline: write.deadline,
-      working: () => {
-        for (const r of write.replies) r.working?.()
-      },
+      working: () => reportWorking(write),
       queued: () => {
         for (const r of write.replies) r.queued?.()
       },
@@ -242,4 +238,9 @@ function isHeaderSufficient(request: WriteRequest): boolean {
     request.kind !== 'deleteRange' &&
     !(request.kind === 'put' && request.prevKv)
   )
+}
+
+/** Reports progress to every attempt of a write, and returns whether any is still waiting. */
+function reportWorking({ replies }: PendingWrite): boolean {
+  return replies.map((reply) => reply.working?.() ?? true).includes(true)
 }

@@ -54,8 +54,8 @@ export interface JobRequest<T> {
    * remaining time.
    */
   readonly deadline: number
-  /** Reports that the job is running. From then on, the deadline does not apply. */
-  readonly working?: (() => void) | undefined
+  /** Reports that the job is running, which lifts the deadline. False means that nobody waits. */
+  readonly working?: (() => boolean) | undefined
   /** Reports that the job is queued. */
   readonly queued?: (() => void) | undefined
   /** The account that is charged for memory and time. */
@@ -74,6 +74,7 @@ class Task<T> {
   readonly reservation: Reservation
   #job: Job<T> | null = null
   #result: T | null = null
+  #isAbandoned = false
   /** The bytes that the task must reserve before it leaves the queue. */
   requiredBytes = 0
   /** When the task first had to continue in a later turn. */
@@ -107,7 +108,7 @@ class Task<T> {
   step(rows: number, bytes: number, maxBytes: number, short = false): 'more' | 'done' | 'failed' {
     const before = this.#job?.cost ?? 0
     try {
-      const error = this.request.check?.()
+      const error = this.#isAbandoned ? Errors.timeout() : this.request.check?.()
       if (error) throw error
       this.#job ??= this.request.createJob(short)
       if (rows > 0) {
@@ -155,7 +156,7 @@ class Task<T> {
   working(): void {
     if (this.request.working === undefined) return
     this.reportedWorking = true
-    this.request.working()
+    this.#isAbandoned = !this.request.working()
   }
 }
 

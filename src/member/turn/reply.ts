@@ -8,9 +8,9 @@ export interface Reply {
   (response: CallResponse): void
   /**
    * Reports that the call is running but slow, which suspends its timeout. May be called
-   * repeatedly.
+   * repeatedly. Returns whether the caller is still waiting.
    */
-  working?: () => void
+  working?: () => boolean
   /**
    * Reports that the call is queued behind large responses. Its timeout still applies, but the
    * other calls in its batch should not wait for it.

@@ -7,7 +7,12 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { CallServer } from '../../../src/durable/call-server.ts'
 import * as convert from '../../../src/etcd/convert.ts'
-import { MAX_HASHES, PIN_MS, PROPOSAL_TIMEOUT_MS } from '../../../src/limits.ts'
+import {
+  MAX_HASHES,
+  PIN_MS,
+  PROPOSAL_TIMEOUT_MS,
+  UNCLAIMED_RESPONSE_MS,
+} from '../../../src/limits.ts'
 import { rangeRequest } from '../../../src/mvcc/index.ts'
 import {
   type PutRequest,
@@ -295,4 +300,24 @@ describe('long-running calls complete without timing out', () => {
     }
     expect(m1.engine?.store.physicalDone(m1.revision)).toBe(true)
   })
+})
+
+test('a long read runs while its caller waits, and is dropped once the caller has left', async () => {
+  fill()
+  const order = { sortTarget: SortTarget.Value, sortOrder: SortOrder.Descend, limit: 1 }
+  const success = Array(20).fill(rangeRequest({ ...ALL, ...order }))
+  const caller = new AbortController()
+  Object.assign(fake.caller, { signal: caller.signal })
+  void call(
+    Method.TXN,
+    convert.encodeTxnRequest({ kind: 'txn', compare: [], success, failure: [] }),
+  )
+  const jobsLater = async () => {
+    await runToCompletion(new Promise((done) => setTimeout(done, 3 * UNCLAIMED_RESPONSE_MS, {})))
+    return m1.engine?.jobs.pending
+  }
+  expect(await jobsLater()).toBe(1)
+  caller.abort()
+  expect(await jobsLater()).toBe(0)
+  expect(countCalls(Method.TXN)).toBe(1)
 })
