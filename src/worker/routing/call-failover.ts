@@ -135,6 +135,7 @@ class CallAttempts {
   /** The members whose logs cannot hold the call's API key. */
   #withoutApiKey: readonly string[] = []
   #rejection: CallResponse | undefined
+  #overloaded: CallResponse | undefined
   #tooOld: CallResponse | undefined
   /** The members that have rejected an attempt as too old. */
   #tooOldAt: readonly MemberAddress[] = []
@@ -168,12 +169,14 @@ class CallAttempts {
   onOutcome(outcome: SendOutcome, address: MemberAddress): Stop | 'lost' | 'next' {
     if (outcome.kind === 'responded') return this.#onResponse(outcome.response, address)
     if (outcome.kind === 'rejected') return { response: Errors.tooManyRequests().fields }
-    // Neither a retry nor another member may add to the load, except for one hedge.
-    if (outcome.kind === 'overloaded')
-      return { response: { ...Errors.overloaded().fields, unknown: isWrite(this.#call) } }
     if (outcome.kind === 'unsent') return 'next'
     this.maybeApplied = true
-    return 'lost'
+    if (outcome.kind === 'lost') return 'lost'
+    // One overloaded member may just have stalled. After two, more attempts would only add load.
+    // `hedge` applies the same rule itself.
+    const mayFailOver = !this.#overloaded && !Number.isFinite(hedgeDelayMs(this.#call))
+    this.#overloaded = { ...Errors.overloaded().fields, unknown: isWrite(this.#call) }
+    return mayFailOver ? 'next' : { response: this.#overloaded }
   }
 
   #onResponse(response: CallResponse, address: MemberAddress): Stop | 'lost' | 'next' {
@@ -196,7 +199,7 @@ class CallAttempts {
     const mayBeStale =
       (response.code === Code.Unauthenticated && hasUnverifiedToken(this.#call)) ||
       reason === 'learnerNotSupported'
-    // Passing an overloaded member's calls on to the others would multiply the load.
+    // Passing the calls that a member sheds on to the others would multiply the load.
     const isUnavailable = response.code === Code.Unavailable && reason !== 'tooManyRequests'
     if (!mayBeStale && !isUnavailable) return { response, address }
     if (mayBeStale || this.#isDecisive(address)) this.#rejection = response
@@ -233,7 +236,7 @@ class CallAttempts {
     const memberCount = decisiveMembers(this.#addresses).length
     if (this.#tooOld !== undefined) return { response: this.#tooOld }
     return {
-      response: this.#rejection ?? TIMEOUT,
+      response: this.#rejection ?? this.#overloaded ?? TIMEOUT,
       notCreated: this.#uninitialized === memberCount,
       allStopped: this.#stopped === memberCount,
     }

@@ -180,11 +180,7 @@ export function preloadPeers(
   caller.waitUntil(Promise.allSettled(voters.slice(0, MAX_PRELOADS).map(preload)))
 }
 
-/**
- * Updates the circuit breaker. A timeout is ignored if the call had little time to begin with.
- * Overload does not count as a failure, because that would move the load to the other members. Only
- * later keepalives avoid the member, since they are cheap and leases depend on them.
- */
+/** Updates the circuit breaker. A timeout is ignored if the call had little time to begin with. */
 function recordHealth(
   outcome: SendOutcome,
   address: MemberAddress,
@@ -200,7 +196,7 @@ function recordHealth(
     if (now < deadline) breaker.onFailure(address.object, now)
     else if (hadEnoughTime) breaker.onFailure(lane, now)
   } else if (outcome.kind === 'overloaded') {
-    breaker.onFailure(laneKey(address.object, 'keepalives'), now)
+    breaker.onFailure(address.object, now)
   } else if (outcome.kind === 'responded') {
     if (address.learner && outcome.response.reason === 'uninitialized') {
       // A configured replica that has not been added would otherwise be tried by every read.
@@ -325,7 +321,6 @@ export async function refreshMembers(
   const call: Call = { method: Method.MEMBER_ADDRESSES, timeoutMs: MIN_ATTEMPT_MS }
   for (const address of addresses) {
     const outcome = await sendToMember(call, address, location, Date.now() + MIN_ATTEMPT_MS, caller)
-    if (outcome.kind === 'overloaded') return
     if (outcome.kind !== 'responded' || outcome.response.code) continue
     learnMembers(location.key, outcome.response.body ?? new Uint8Array(0))
     return

@@ -314,7 +314,7 @@ export class ConcurrencyClient {
   /**
    * Sends a call without the caller's signal, so that it is not dropped if the caller disconnects.
    *
-   * The cleanup of a queue key is the only call that the edge resends after `overloaded`, and it
+   * The cleanup of a queue key is the only call that the edge repeats after `overloaded`, and it
    * waits first. An abandoned key would block the lock for as long as its lease is renewed.
    */
   async #sendDetached(call: ClientCall): Promise<CallResponse> {
