@@ -32,6 +32,8 @@ export interface QuorateOptions {
   readonly cluster?: string | undefined
   /** Restricts the application to keys with this prefix. If set, it must not be empty. */
   readonly prefix?: string
+  /** Lets `binding` only read and watch, whatever the user's permissions. */
+  readonly readOnly?: boolean
 }
 
 export interface Quorate {

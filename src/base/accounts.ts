@@ -19,15 +19,22 @@ export const PROXY_ACCOUNT: Account = { pool: '/proxy', name: '' }
 export const ADMIN_ACCOUNT: Account = { pool: '/admin', name: '' }
 
 const USER = 'user '
+const READ_ONLY = 'read-only '
 
 /** Returns the {@link Account.name} of a user. */
 export function accountNameOf(user: string): string {
   return USER + user
 }
 
+/** Returns the account of a caller's read-only bindings, which must not use up its limits. */
+export function readOnlyAccountName(accountName: string): string {
+  return READ_ONLY + accountName
+}
+
 /** Returns the user of an {@link Account.name}, or null if the account is not a user. */
 export function userOfAccount(accountName: string): string | null {
-  return accountName.startsWith(USER) ? accountName.slice(USER.length) : null
+  const prefix = [USER, READ_ONLY + USER].find((start) => accountName.startsWith(start))
+  return prefix === undefined ? null : accountName.slice(prefix.length)
 }
 
 export function userAccount(cluster: string, user: string): Account {

@@ -193,7 +193,8 @@ export class QuorateMember extends DurableObject<MemberEnv> {
       WatchOptions['credentials']
     >
     const user = member.engine?.access.userToCharge(credentials) ?? ''
-    const holder = user === '' && network !== null ? { network } : { user }
+    const readOnly = headers.has('quorate-read-only')
+    const holder = user === '' && network !== null ? { network } : { user, readOnly }
     const lacksLeader = options.has('leader') && member.engine?.mayHaveLeader === false
     const rejection =
       member.watchRejection ??
@@ -206,6 +207,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
       acks: options.has('acks'),
       credentials,
       network,
+      readOnly,
     })
     return response
   }

@@ -4,6 +4,7 @@
  * attachment.
  */
 
+import { accountNameOf, readOnlyAccountName } from '../base/accounts.ts'
 import { invariant } from '../base/invariant.ts'
 import { OpenSockets } from '../base/open-sockets.ts'
 import { Errors, type EtcdError } from '../errors/index.ts'
@@ -25,7 +26,9 @@ const MAX_REASON_BYTES = 123
  * The user or network that a socket counts against. Unauthenticated clients with an unknown network
  * share the user ''.
  */
-export type SocketHolder = { readonly user: string } | { readonly network: string }
+export type SocketHolder =
+  | { readonly user: string; readonly readOnly?: boolean }
+  | { readonly network: string }
 
 /**
  * Maps each WebSocket to a single ClientSocket per incarnation, and reports its closure only once.
@@ -115,7 +118,9 @@ export class ClientSockets implements Sockets {
 }
 
 function tagOf(holder: SocketHolder): string {
-  return ('user' in holder ? `user ${holder.user}` : holder.network).slice(0, MAX_SOCKET_TAG_CHARS)
+  if ('network' in holder) return holder.network.slice(0, MAX_SOCKET_TAG_CHARS)
+  const name = accountNameOf(holder.user)
+  return (holder.readOnly ? readOnlyAccountName(name) : name).slice(0, MAX_SOCKET_TAG_CHARS)
 }
 
 function clientSocket(socket: WebSocket): ClientSocket {

@@ -190,6 +190,10 @@ export const FIXED = {
     Code.FailedPrecondition,
     `quorate: a cluster can have at most ${limits.MAX_API_KEYS} API keys: revoke one first`,
   ],
+  readOnlyBinding: [
+    Code.PermissionDenied,
+    'quorate: this binding can only read and watch, because its props have readOnly',
+  ],
   apiKeyForbidden: [
     Code.PermissionDenied,
     'quorate: an API key cannot change users, roles or API keys, or restore a backup: log in with a password',

@@ -88,10 +88,21 @@ export class Access {
     throw ahead > lastIndex - appliedIndex ? Errors.apiKeyNotInLog() : Errors.catchingUp()
   }
 
-  /** Reports whether the call has an API key that this member knows to be invalid. */
-  hasRevokedApiKey(call: Credentials): boolean {
+  /**
+   * Returns the error to end an open stream with if its user is deleted, its API key is revoked, or
+   * its login is older than the password. `authorizedAt` is a log index at which the credentials
+   * were valid, or 0. It dates a JWT, which has no index of its own.
+   */
+  recheckStream(call: Credentials, name: string | null, authorizedAt: LogIndex): EtcdError | null {
+    const { auth } = this.#host.store
+    if (!auth.enabled || this.isBehind(call)) return null
+    const user = name === null ? undefined : auth.user(name)
+    if (user === null) return Errors.permissionDenied()
     const key = parseApiKey(call.token)
-    return key !== null && !this.isBehind(call) && this.#host.store.auth.apiKeyUser(key) === null
+    if (key !== null) return auth.apiKeyUser(key) === null ? Errors.invalidAuthToken() : null
+    const isJwt = toNumber(call.verified?.revision) > 0
+    const loginIndex = isJwt ? authorizedAt : parseTokenIndex(call.token ?? '')
+    return user && loginIndex && loginIndex < user.since ? Errors.invalidAuthToken() : null
   }
 
   /**

@@ -19,6 +19,7 @@ import type { WatchSpec } from '../../mvcc/index.ts'
 import type { Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/storage.js'
 import { fromI64, toI64, toNumber } from '../../proto/int64.ts'
+import { type LogIndex, logIndex } from '../../types.ts'
 import type { Credentials } from '../access/access.ts'
 
 const wire = quorate.storage.WatchStream
@@ -83,6 +84,7 @@ export class StreamRecord {
   readonly identity: StreamIdentity
   readonly #sql: Sql
   #user = ''
+  #authorizedAt = logIndex(0)
   #nextId = 0n
   /** The live watches, each with the size of its latest entry. */
   readonly #watches = new Map<
@@ -116,7 +118,7 @@ export class StreamRecord {
       else record.set(decodePosition(entry))
     }
     const tail = wire.encode({ watches: stream.watches }).finish()
-    record.#user = stream.user
+    record.setUser(stream.user, logIndex(toNumber(stream.authorizedAt)))
     record.#rows = chunks.length
     record.#tail = [tail]
     record.#logBytes = stored.length + tail.length
@@ -129,9 +131,16 @@ export class StreamRecord {
     return this.#user
   }
 
-  set user(user: string) {
-    if (user !== this.#user) this.#attachment = null
+  /** The applied index at which the credentials were accepted as those of `user`. */
+  get authorizedAt(): LogIndex {
+    return this.#authorizedAt
+  }
+
+  setUser(user: string, appliedIndex: LogIndex): void {
+    if (user === this.#user) return
+    this.#attachment = null
     this.#user = user
+    this.#authorizedAt = appliedIndex
   }
 
   /** Records a new watch, or the new position of an existing one. */
@@ -171,7 +180,7 @@ export class StreamRecord {
       this.#tail = Array.from(this.#watches.values(), ({ position }) => encode(position))
       this.#logBytes = this.#liveBytes
     }
-    const head = encodeHead(this.identity, this.#user, nextId)
+    const head = encodeHead(this, nextId)
     const start = NUMBERS_BYTES + head.length
     let tail = concat(this.#tail)
     if (start + tail.length > MAX_ATTACHMENT_BYTES) {
@@ -254,7 +263,7 @@ function readNumbers(attachment: Uint8Array): StreamNumbers {
   }
 }
 
-function encodeHead(identity: StreamIdentity, user: string, nextId: bigint): Uint8Array {
+function encodeHead({ identity, user, authorizedAt }: StreamRecord, nextId: bigint): Uint8Array {
   const { id, requireLeader, encoding, acks, credentials, accountName } = identity
   const { token, verified, authRequired } = credentials
   return wire
@@ -265,6 +274,7 @@ function encodeHead(identity: StreamIdentity, user: string, nextId: bigint): Uin
       acks,
       accountName,
       user,
+      authorizedAt,
       nextId: fromI64(nextId),
       authRequired: authRequired ?? false,
       token: token ?? '',

@@ -51,8 +51,8 @@ export interface StreamParent extends OutboundEnvironment {
   unavailable(): EtcdError | null
   /** Whether the member must catch up before it can process requests with these credentials. */
   mustWait(credentials: Credentials): boolean
-  /** Returns the user who may watch these keys (empty if auth is off), or throws an EtcdError. */
-  permit(credentials: Credentials, key: Uint8Array, rangeEnd: Uint8Array): string
+  /** Records the stream's user, or throws an EtcdError if it may not watch these keys. */
+  permit(record: StreamRecord, key: Uint8Array, rangeEnd: Uint8Array): void
   onQueued(bytes: number): void
   onSent(responses: number, bytes: number): void
   /** Returns when the first progress notification of a stream is due. */
@@ -264,7 +264,7 @@ export class WatchStream implements WatchOutlet {
    */
   #authorize({ key, rangeEnd }: WatchSpec): string | null {
     try {
-      this.record.user = this.#parent.permit(this.record.identity.credentials, key, rangeEnd)
+      this.#parent.permit(this.record, key, rangeEnd)
       return null
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e

@@ -3,7 +3,7 @@
  * incarnation restores each stream from its socket's attachment.
  */
 
-import { accountNameOf, userOfAccount } from '../../base/accounts.ts'
+import { accountNameOf, readOnlyAccountName, userOfAccount } from '../../base/accounts.ts'
 import { isApiKey } from '../../base/api-key.ts'
 import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import type { Header } from '../../etcd/convert.ts'
@@ -36,6 +36,8 @@ export interface WatchOptions {
   readonly credentials?: Credentials
   /** The client's network, if it is known. It is charged if the client has no user. */
   readonly network?: string | null
+  /** Whether the client is a read-only binding, which has its own account. */
+  readonly readOnly?: boolean
 }
 
 /**
@@ -45,7 +47,7 @@ export interface WatchOptions {
 export interface WatchesEnvironment extends ReportsEnvironment {
   readonly access: Pick<
     Access,
-    'admit' | 'isBehind' | 'hasRevokedApiKey' | 'userToCharge' | 'requireWatch' | 'recheckWatch'
+    'admit' | 'isBehind' | 'recheckStream' | 'userToCharge' | 'requireWatch' | 'recheckWatch'
   >
   readonly store: Store
   readonly sql: Sql
@@ -192,8 +194,10 @@ export class Watches implements Part, StreamParent {
     return access.isBehind(credentials) || !(store.restoring || isCurrent)
   }
 
-  permit(credentials: Credentials, key: Uint8Array, rangeEnd: Uint8Array): string {
-    return this.#env.access.requireWatch(credentials, key, rangeEnd)
+  permit(record: StreamRecord, key: Uint8Array, rangeEnd: Uint8Array): void {
+    const { access, store } = this.#env
+    const user = access.requireWatch(record.identity.credentials, key, rangeEnd)
+    record.setUser(user, store.appliedIndex)
   }
 
   onQueued(bytes: number): void {
@@ -222,7 +226,7 @@ export class Watches implements Part, StreamParent {
       encoding,
       acks,
       credentials,
-      accountName,
+      accountName: options.readOnly ? readOnlyAccountName(accountName) : accountName,
     }
     const stream = new WatchStream(socket, new StreamRecord(sql, identity), this, this.nextReport())
     this.#streams.set(socket, stream)
@@ -334,7 +338,7 @@ export class Watches implements Part, StreamParent {
 
   /**
    * After an auth change, cancels the watches that their users are no longer permitted to have, and
-   * ends the streams of deleted users and revoked API keys.
+   * ends the streams of deleted users and revoked credentials.
    */
   #reviewAuth(): void {
     const { store, access } = this.#env
@@ -344,11 +348,10 @@ export class Watches implements Part, StreamParent {
     this.#auth = { enabled, revision }
     for (const stream of this.#streams.values()) {
       stream.review((key, rangeEnd) => access.recheckWatch(stream.record.user, key, rangeEnd))
-      const { accountName, credentials } = stream.record.identity
-      const user = enabled && !access.isBehind(credentials) ? userOfAccount(accountName) : null
-      if (user !== null && store.auth.user(user) === null) stream.fail(Errors.permissionDenied())
-      else if (enabled && access.hasRevokedApiKey(credentials))
-        stream.fail(Errors.invalidAuthToken())
+      const { identity, user, authorizedAt } = stream.record
+      const name = user || userOfAccount(identity.accountName)
+      const error = access.recheckStream(identity.credentials, name, authorizedAt)
+      if (error !== null) stream.fail(error)
     }
   }
 

@@ -2157,6 +2157,9 @@ export namespace quorate {
             /** WatchStream accountName. */
             accountName: string;
 
+            /** WatchStream authorizedAt. */
+            authorizedAt: (number|Long);
+
             /** WatchStream verifiedCluster. */
             verifiedCluster: string;
 
@@ -2222,6 +2225,9 @@ export namespace quorate {
 
                 /** WatchStream accountName */
                 accountName?: (string|null);
+
+                /** WatchStream authorizedAt */
+                authorizedAt?: (number|Long|null);
 
                 /** WatchStream verifiedCluster */
                 verifiedCluster?: (string|null);

@@ -5650,6 +5650,7 @@ export const quorate = $root.quorate = (() => {
              * @property {string|null} [user] WatchStream user
              * @property {boolean|null} [protobuf] WatchStream protobuf
              * @property {string|null} [accountName] WatchStream accountName
+             * @property {number|Long|null} [authorizedAt] WatchStream authorizedAt
              * @property {string|null} [verifiedCluster] WatchStream verifiedCluster
              * @property {number|Long|null} [verifiedExpires] WatchStream verifiedExpires
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
@@ -5781,6 +5782,14 @@ export const quorate = $root.quorate = (() => {
             WatchStream.prototype.accountName = "";
 
             /**
+             * WatchStream authorizedAt.
+             * @member {number|Long} authorizedAt
+             * @memberof quorate.storage.WatchStream
+             * @instance
+             */
+            WatchStream.prototype.authorizedAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * WatchStream verifiedCluster.
              * @member {string} verifiedCluster
              * @memberof quorate.storage.WatchStream
@@ -5837,6 +5846,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 11, wireType 0 =*/88).bool(message.protobuf);
                 if (message.accountName != null && $Object.hasOwnProperty.call(message, "accountName") && message.accountName !== "")
                     writer.uint32(/* id 12, wireType 2 =*/98).string(message.accountName);
+                if (message.authorizedAt != null && $Object.hasOwnProperty.call(message, "authorizedAt") && (typeof message.authorizedAt === "object" ? message.authorizedAt.low || message.authorizedAt.high : message.authorizedAt !== 0))
+                    writer.uint32(/* id 13, wireType 0 =*/104).uint64(message.authorizedAt);
                 if (message.verifiedCluster != null && $Object.hasOwnProperty.call(message, "verifiedCluster") && message.verifiedCluster !== "")
                     writer.uint32(/* id 50, wireType 2 =*/402).string(message.verifiedCluster);
                 if (message.verifiedExpires != null && $Object.hasOwnProperty.call(message, "verifiedExpires") && (typeof message.verifiedExpires === "object" ? message.verifiedExpires.low || message.verifiedExpires.high : message.verifiedExpires !== 0))
@@ -5990,6 +6001,15 @@ export const quorate = $root.quorate = (() => {
                                 message.accountName = value;
                             else
                                 delete message.accountName;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.authorizedAt = value;
+                            else
+                                delete message.authorizedAt;
                             continue;
                         }
                     case 50: {

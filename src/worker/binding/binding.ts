@@ -4,6 +4,7 @@
  * cluster and key prefix come from the binding's `props`, which no request can change.
  */
 
+import { readOnlyAccountName } from '../../base/accounts.ts'
 import { EMPTY } from '../../base/bytes.ts'
 import { emailUser } from '../../base/users.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
@@ -125,9 +126,10 @@ export async function callViaBinding(
  */
 export function bindingScope({ env, props }: BindingContext<MembersEnv>): string | null {
   if (validateProps(props) !== null) return null
-  const { user, cluster = DEFAULT_CLUSTER, prefix } = props
+  const { user, cluster = DEFAULT_CLUSTER, prefix, readOnly } = props
+  const name = JSON.stringify([user, cluster, prefix]) + (readOnly ? ' read-only' : '')
   // An object ID is a hash of the name and the namespace, which is unique to the deployment.
-  return env.MEMBERS.idFromName(JSON.stringify([user, cluster, prefix])).toString()
+  return env.MEMBERS.idFromName(name).toString()
 }
 
 /**
@@ -141,8 +143,9 @@ export function requestScope<E extends BindingEnv>(
 ): RequestScope<E> {
   const authRequired = isAuthRequired(env)
   const bound = parseRestrictions(props, env)
-  const { target, verified } = bound
-  const account = callerAccount({ target, network: null, authRequired: false }, { verified })
+  const { target, verified, readOnly } = bound
+  const own = callerAccount({ target, network: null, authRequired: false }, { verified })
+  const account = readOnly ? { ...own, name: readOnlyAccountName(own.name) } : own
   return {
     env,
     startedAt: Date.now(),
@@ -175,7 +178,7 @@ function parseRestrictions(props: BindingProps, env: BindingEnv): BindingRestric
   const problem = validateProps(props)
   if (problem !== null)
     throw new EtcdError(Code.PermissionDenied, `quorate: invalid binding props: ${problem}`)
-  const { user, cluster = DEFAULT_CLUSTER, prefix = '' } = props
+  const { user, cluster = DEFAULT_CLUSTER, prefix = '', readOnly = false } = props
   if (authRequired && !user)
     throw bindingRejected(
       "this deployment requires authentication. Set user in the binding's props",
@@ -189,6 +192,7 @@ function parseRestrictions(props: BindingProps, env: BindingEnv): BindingRestric
     verified: user ? { user, revision: authRevision(0), cluster: null, by: 'binding' } : null,
     authRequired,
     prefix: encoder.encode(prefix),
+    readOnly,
   }
 }
 

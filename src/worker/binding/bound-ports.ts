@@ -1,7 +1,7 @@
 /**
  * Wraps the edge's ports to confine a binding to one cluster, one user and one key prefix. The
- * wrapper overrides the user and cluster of every call, and rejects calls for other keys before
- * they reach a member.
+ * wrapper overrides the user and cluster of every call, and rejects calls for other keys, and
+ * the writes of a read-only binding, before they reach a member.
  */
 
 import { compareBytes } from '../../base/bytes.ts'
@@ -21,6 +21,7 @@ import {
 } from '../../etcd/requests.ts'
 import { decodeWatchRequest } from '../../etcd/watch.ts'
 import type { RequestOp } from '../../mvcc/model/types.ts'
+import { isReadOnly } from '../../mvcc/model/validate.ts'
 import { unframe } from '../../proto/frames.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { decodeMessage } from '../../proto/wire.ts'
@@ -44,6 +45,7 @@ export interface BindingRestrictions {
   readonly authRequired: boolean
   /** The binding may only access keys with this prefix. */
   readonly prefix: Uint8Array
+  readonly readOnly: boolean
 }
 
 /** A single key, or the range from `key` to `rangeEnd`, as in etcd's requests. */
@@ -54,17 +56,39 @@ interface KeyRange {
 
 const ONE_KEY = new Uint8Array(0)
 
+/** All that a read-only binding may call, apart from watches and transactions without a write. */
+const READS: ReadonlySet<Method> = new Set([
+  Method.RANGE,
+  Method.NEXT,
+  Method.HOLD,
+  Method.HISTORY,
+  Method.GET_SCHEMA,
+  Method.GET_ROLLOUT,
+  Method.LEASE_TIME_TO_LIVE,
+  Method.LEASE_LEASES,
+  Method.MEMBER_LIST,
+  Method.STATUS,
+  // The edge uses these two to check that the binding's user still exists.
+  Method.AUTH_ADMIT,
+  Method.USER_GET,
+])
+
+function isRead({ method, body }: Pick<ClientCall, 'method' | 'body'>): boolean {
+  return method === Method.TXN ? isReadOnly(decodeTxn(body)) : READS.has(method)
+}
+
 export function boundPorts<E>(
   ports: EdgePorts<E>,
   restrictions: BindingRestrictions,
 ): EdgePorts<E> {
-  const { target, verified, authRequired, prefix } = restrictions
+  const { target, verified, authRequired, prefix, readOnly } = restrictions
   const checker = prefix.length === 0 ? null : new PrefixChecker(prefix)
   return {
     client(_, context) {
       const client = ports.client(target, context)
       return {
         async call({ token: _token, verified: _verified, authRequired: _authRequired, ...rest }) {
+          if (readOnly && !isRead(rest)) throw Errors.readOnlyBinding()
           const identity = {
             ...(verified === null ? {} : { verified }),
             ...(authRequired ? { authRequired } : {}),
@@ -76,7 +100,7 @@ export function boundPorts<E>(
     },
     checksWatches: checker !== null,
     async watch(_, context, { requireLeader, acks, encoding }) {
-      const call = { requireLeader, acks, encoding, token: null, verified, authRequired }
+      const call = { requireLeader, acks, encoding, token: null, verified, authRequired, readOnly }
       if (checker === null) return ports.watch(target, context, call)
       invariant(acks && encoding === 'protobuf', 'the edge must relay a watch that it checks')
       return boundSocket(await ports.watch(target, context, call), checker)

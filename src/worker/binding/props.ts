@@ -9,6 +9,8 @@ export interface BindingProps {
   readonly cluster?: string | undefined
   /** Restricts the binding to keys with this prefix. If present, it must not be empty. */
   readonly prefix?: string
+  /** Allows only reads and watches, whatever the user's permissions. Use it for previews. */
+  readonly readOnly?: boolean
 }
 
 /** A description of a field's valid values, and the function that checks them. */
@@ -22,8 +24,9 @@ const RULES: Readonly<Record<string, Rule>> = {
     '1 to 63 characters of a-z, 0-9 and -',
     (name) => name === undefined || (isText(name) && isName(name)),
   ],
-  // Reject `undefined`. Otherwise an unset variable would silently remove the prefix restriction.
+  // Reject `undefined`. Otherwise an unset variable would silently remove these restrictions.
   prefix: ['a non-empty string (omit it to allow all keys)', isText],
+  readOnly: ['true or false', (readOnly) => typeof readOnly === 'boolean'],
 }
 
 /**

@@ -122,6 +122,8 @@ export interface WatchCall {
   readonly verified: VerifiedUser | null
   /** Whether the deployment rejects unauthenticated clients. */
   readonly authRequired: boolean
+  /** Whether the caller is a read-only binding, which has its own account. */
+  readonly readOnly?: boolean
 }
 
 /**

@@ -81,6 +81,7 @@ async function openWithFailover(
 ): Promise<MemberSocket | EtcdError> {
   let uninitialized: EtcdError | null = null
   let uninitializedCount = 0
+  let overloadedCount = 0
   const decisive = decisiveMembers(addresses)
   let rejection: EtcdError | null = null
   const time = { deadline, caller, budgetKey: location.key }
@@ -96,8 +97,9 @@ async function openWithFailover(
         return 'lost'
       }
       const { error } = opened
-      if (error.reason === 'clusterReplacing') return error
-      if (error.code !== Code.Unavailable || error.reason === 'overloaded') return error
+      if (error.code !== Code.Unavailable || error.reason === 'clusterReplacing') return error
+      // As for a unary call, the second overloaded member ends the attempts.
+      if (error.reason === 'overloaded' && ++overloadedCount > 1) return error
       if (!decisive.includes(address)) return 'next'
       if (error.reason === 'uninitialized') {
         uninitialized = error
@@ -132,6 +134,7 @@ async function open(
     ...(authRequired ? { authRequired } : {}),
   }
   headers['quorate-identity'] = encodeURIComponent(JSON.stringify(identity))
+  if (call.readOnly) headers['quorate-read-only'] = 'true'
   if (network) headers['quorate-network'] = encodeURIComponent(network)
   const opening = memberStub(env.MEMBERS, address)
     .fetch(`${EDGE_ORIGIN}/${address.object}?${query}`, { headers })

@@ -60,3 +60,13 @@ it('a user whose watches have used up their share still gets events and can canc
     { canceled: true },
   ])
 })
+
+it("a read-only binding's watches do not use up the share of its user", () => {
+  const { m1 } = Cluster.single()
+  const credentials = { verified: { user: 'app' } }
+  const request = create('k'.repeat(1_000_000))
+  const isCreated = (readOnly: boolean) =>
+    m1.watchWith({ credentials, readOnly }, request).received[0]?.endsWith('"created":true}}')
+  while (isCreated(true));
+  expect(isCreated(false)).toBe(true)
+})

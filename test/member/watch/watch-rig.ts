@@ -153,7 +153,7 @@ export class WatchRig {
         userToCharge: () => '',
         admit: () => {},
         isBehind: () => false,
-        hasRevokedApiKey: () => false,
+        recheckStream: () => null,
         requireWatch: () => '',
         recheckWatch: () => null,
       },

@@ -9,8 +9,8 @@ import { inSession, stubRuntime } from '../identity/permissions/matrix-transport
 
 beforeAll(stubRuntime)
 
-function send({ ports, env }: Deployment, path: string, init: RequestInit) {
-  const binding = { ports, env, props: { user: 'app' }, ctx: { waitUntil: () => {} } }
+function send({ ports, env }: Deployment, path: string, init: RequestInit, readOnly = false) {
+  const binding = { ports, env, props: { user: 'app', readOnly }, ctx: { waitUntil: () => {} } }
   return fetchViaBinding(binding, new Request(`https://quorate${path}`, init))
 }
 
@@ -22,6 +22,15 @@ test('a login in a session does not get a second account', async () => {
   expect(client.mock.calls.map(([, { account }]) => account)).toEqual([
     userAccount('default', 'app'),
   ])
+})
+
+test('a read-only binding has its own account, for calls and for watches', async () => {
+  const d = Deployment.single()
+  const [client, watch] = [vi.spyOn(d.ports, 'client'), vi.spyOn(d.ports, 'watch')]
+  await send(d, '/v3/kv/range', { method: 'POST', body: '{"key":"YQ=="}' }, true)
+  expect(client.mock.calls.map(([, { account }]) => account.name)).toEqual(['read-only user app'])
+  await send(d, '/v3/watch', { headers: { upgrade: 'websocket' } }, true)
+  expect(watch.mock.calls.map(([, , { readOnly }]) => readOnly)).toEqual([true])
 })
 
 test('a false Content-Length does not lift the size limit', async () => {

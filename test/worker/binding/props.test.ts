@@ -1,6 +1,7 @@
 /** Invalid binding props or `createQuorate` options must never widen access. */
 import { expect, test, vi } from 'vitest'
 import { Code } from '../../../src/errors/index.ts'
+import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { callViaBinding } from '../../../src/worker/binding/binding.ts'
 import { createQuorate } from '../../../src/worker/embedded.ts'
 
@@ -17,6 +18,7 @@ const INVALID: readonly (readonly [unknown, RegExp])[] = [
   [{ constructor: 'a/' }, /unknown field "constructor"/],
   [{ props: { prefix: 'a/' } }, /unknown field "props"/],
   ...[undefined, null, '', 5, ['a/']].map((prefix) => [{ prefix }, /prefix must be/] as const),
+  ...[undefined, null, 'true', 0].map((readOnly) => [{ readOnly }, /readOnly must be/] as const),
   ...[null, '', 5].map((user) => [{ user }, /user must be/] as const),
   ...[null, '', 'A/b'].map((cluster) => [{ cluster }, /cluster must be/] as const),
   ...[null, 'a/', [], new Map()].map((props) => [props, /expected a plain object/] as const),
@@ -37,6 +39,14 @@ test.each(INVALID)('a binding with the props %o calls no member', async (props, 
 test.each(INVALID)('createQuorate rejects the options %o', (options, text) => {
   expect(() => createQuorate(env, options as never)).toThrow(TypeError)
   expect(() => createQuorate(env, options as never)).toThrow(text)
+})
+
+test('an embedded read-only binding cannot write, and has its own cache entries', async () => {
+  const app = createQuorate(env, { user: 'app' }).binding
+  const preview = createQuorate(env, { user: 'app', readOnly: true }).binding
+  const put = await preview.call(RPCS.Put.id, Uint8Array.of(10, 1, 98))
+  expect(put).toMatchObject({ reason: 'readOnlyBinding', unknown: false })
+  expect(await preview.scope()).not.toBe(await app.scope())
 })
 
 test('createQuorate accepts only the files of a dashboard', () => {

@@ -1,4 +1,4 @@
-/** The edge does not add to the load of members that the platform reports as overloaded. */
+/** The edge passes one member that the platform reports as overloaded, and stops at the second. */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { MAX_PACING_MS } from '../../../src/base/pacer.ts'
 import { Errors } from '../../../src/errors/index.ts'
@@ -65,32 +65,35 @@ describe('with scripted members', () => {
   })
   afterEach(() => void vi.useRealTimers())
 
-  test('100 puts take no more requests than when the members are healthy', async () => {
-    await settled(puts(100))
-    const healthy = fake.sent.splice(0).length
+  test('a put is sent to two members at most', async () => {
     script(overloaded)
     const responses = await settled(puts(100))
     expect(responses).toEqual(Array(100).fill({ ...OVERLOADED, unknown: true }))
-    expect(sentCalls()).toHaveLength(100)
-    expect([healthy, fake.sent.length]).toEqual([2, 2])
+    expect(sentCalls()).toHaveLength(200)
   })
 
-  test('neither a call nor later calls move to the healthy members', async () => {
+  test.each([
+    ['a put', write(Method.PUT, 1, 7000)],
+    ['a linearizable read', read(Method.RANGE)],
+    ['a keepalive', read(Method.LEASE_KEEP_ALIVE)],
+  ])('%s passes one overloaded member, and later calls avoid it', async (_, call) => {
     script(overloaded, ['m1'])
-    for (let i = 0; i < 3; i++) {
-      const response = await settled(client().call(read(Method.RANGE)))
-      expect(response).toEqual({ ...OVERLOADED, unknown: false })
+    for (const next of [call, read(Method.STATUS)]) {
+      const response = client().call(next)
+      await vi.advanceTimersByTimeAsync(100)
+      expect((await response).code).toBeFalsy()
     }
-    expect(calledObjects()).toEqual(Array(3).fill(`${cluster}/m1`))
+    expect(calledObjects()).toEqual(['m1', 'm2', 'm2'].map((name) => `${cluster}/${name}`))
   })
 
-  test('a write is not resent if polling for its response fails', async () => {
+  test('a write whose response cannot be polled moves on as a retry', async () => {
     script((calls) => (calls[0]?.method === Method.NEXT ? overloaded() : [{ deferred: true }]))
     expect(await settled(puts(1))).toEqual([{ ...OVERLOADED, unknown: true }])
-    expect(sentCalls().map(({ method }) => method)).toEqual([Method.PUT, Method.NEXT])
+    const attempts = sentCalls().filter(({ method }) => method === Method.PUT)
+    expect(attempts.map(({ retry }) => retry)).toEqual([false, true])
   })
 
-  test('a watch socket is requested once', async () => {
+  test('a watch socket is requested from two members', async () => {
     fake.accept = overloaded
     const call = { token: null, verified: null, authRequired: false, requireLeader: false }
     const opening = openMemberWatch({ cluster, member: null }, fake.caller, {
@@ -99,7 +102,7 @@ describe('with scripted members', () => {
       encoding: 'json',
     })
     expect(await settled(opening.catch((e: unknown) => e))).toMatchObject(OVERLOADED)
-    expect(fake.upgrades).toHaveLength(1)
+    expect(fake.upgrades).toHaveLength(2)
   })
 
   test.each([
@@ -132,12 +135,12 @@ describe('with scripted members', () => {
     expect(fake.sent).toHaveLength(2)
   })
 
-  test('the next page of a response is requested once', async () => {
+  test('the next page of a response is requested from two members', async () => {
     script(overloaded)
     const options = callOptions(new Headers())
     const page = fetchNextPart(client(), Method.NEXT, new Uint8Array(0), options, () => true)
     expect(await settled(page.catch((e: unknown) => e))).toMatchObject(OVERLOADED)
-    expect(fake.sent).toHaveLength(1)
+    expect(fake.sent).toHaveLength(2)
   })
 
   test('a rate-limited write is final, and unknown only after a lost attempt', async () => {
@@ -163,13 +166,6 @@ describe('with scripted members', () => {
     await vi.advanceTimersByTimeAsync(10)
     expect(renewed).toHaveBeenCalledOnce()
     await settled(Promise.all(stuck))
-  })
-
-  test('keepalives avoid a member that has failed other calls because of overload', async () => {
-    script(overloaded, ['m1'])
-    await settled(puts(1))
-    expect((await settled(client().call(read(Method.LEASE_KEEP_ALIVE)))).code).toBeFalsy()
-    expect(calledObjects()).toEqual([`${cluster}/m1`, `${cluster}/m2`])
   })
 
   describe('the retry budget', () => {
@@ -254,19 +250,22 @@ describe('with scripted members', () => {
 describe('over HTTP', () => {
   const PUT = { key: b64('k'), value: b64('v') }
 
-  test.each(['/v3/kv/put', '/v3/lock/lock'])('%s is sent once and fails with 503', async (path) => {
-    const d = new Deployment()
-    await d.ok('/v3/lease/grant', { ID: 7, TTL: 60 })
-    d.sent.length = 0
-    d.fault = overloaded
-    const { status, headers } = await d.post(path, { ...PUT, name: b64('l'), lease: 7 })
-    expect([status, headers.get('quorate-reason'), headers.get('retry-after')]).toEqual([
-      503,
-      'overloaded',
-      '1',
-    ])
-    expect(d.sent).toHaveLength(1)
-  })
+  test.each(['/v3/kv/put', '/v3/lock/lock'])(
+    '%s is sent twice and fails with 503',
+    async (path) => {
+      const d = new Deployment()
+      await d.ok('/v3/lease/grant', { ID: 7, TTL: 60 })
+      d.sent.length = 0
+      d.fault = overloaded
+      const { status, headers } = await d.post(path, { ...PUT, name: b64('l'), lease: 7 })
+      expect([status, headers.get('quorate-reason'), headers.get('retry-after')]).toEqual([
+        503,
+        'overloaded',
+        '1',
+      ])
+      expect(d.sent).toHaveLength(2)
+    },
+  )
 
   test('a write that was applied before the error has an unknown outcome', async () => {
     const d = new Deployment()

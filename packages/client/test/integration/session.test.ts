@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
 import { type Client, type ConnectOptions, connect } from '../../src/index.ts'
-import { UserAdd, UserChangePassword, UserGrantRole } from '../../src/rpc.ts'
+import { Authenticate, UserAdd, UserChangePassword, UserGrantRole } from '../../src/rpc.ts'
 import { type Server, startEtcd, startQuorateWithAuth } from './servers.ts'
 import { Wire } from './wire.ts'
 
@@ -127,6 +127,33 @@ test('a session carries large values and many of them at once', async () => {
   expect(results.length).toBe(12)
   for (const entry of results) expect(Buffer.compare(entry.value, value)).toBe(0)
 })
+
+test.each([true, false])(
+  'a new password ends the watch of a thief (session: %s)',
+  async (session) => {
+    const root = connect({ url: secured.url, username: 'root', password })
+    const name = `robbed-${session}`
+    await root.call(UserAdd, { name, password })
+    await root.call(UserGrantRole, { user: name, role: 'root' })
+    const logIn = async (password: string) =>
+      (await root.call(Authenticate, { name, password })).token
+    let current = password
+    const outcomes = []
+    for (const login of [
+      { username: name, password },
+      { token: await logIn(password) },
+      { token: () => logIn(current) },
+    ]) {
+      const watcher = await client(secured.url, { ...login, session }).q.watch(name)
+      const next = watcher[Symbol.asyncIterator]().next()
+      outcomes.push(next.then(({ value }) => value.entry.text()).catch(({ reason }) => reason))
+    }
+    current = 'a better password'
+    await root.call(UserChangePassword, { name, password: current })
+    await root.put(name, 'secret')
+    expect(await Promise.all(outcomes)).toEqual(['authFailed', 'invalidAuthToken', 'secret'])
+  },
+)
 
 test('a session continues with a new token when the old one is invalidated', async () => {
   const root = connect({ url: secured.url, username: 'root', password })

@@ -59,23 +59,28 @@ const row = (allowed: readonly Caller[], body: object = {}, more: Partial<Row> =
   ...more,
 })
 
+/** A row that also allows root's read-only binding. */
+const read = (allowed: readonly Caller[], body?: object) =>
+  row([...allowed, 'readOnlyBinding'], body)
+
 /** An RPC without a row is a type error. */
 export const RPC_ROWS: Readonly<Record<RpcName, readonly [Row, ...Row[]]>> = {
   Range: [
-    row(READERS, folder),
-    row(READERS, { ...folder, serializable: true, quorate_cache: { revision: 1 } }),
-    row(ROOTS, wider),
-    row(ROOTS, { ...wider, serializable: true, quorate_cache: { revision: 1 } }),
+    read(READERS, folder),
+    read(READERS, { ...folder, serializable: true, quorate_cache: { revision: 1 } }),
+    read(ROOTS, wider),
+    read(ROOTS, { ...wider, serializable: true, quorate_cache: { revision: 1 } }),
   ],
   Put: [row(WRITERS, { key }), row(EDITORS, { key, prev_kv: true })],
   DeleteRange: [row(WRITERS, { key }), row(ROOTS, wider)],
   Txn: [
-    row(READERS, { success: [{ request_range: folder }] }),
+    read(READERS, { success: [{ request_range: folder }] }),
+    read(READERS, { success: [{ request_txn: { success: [{ request_range: folder }] } }] }),
     row(WRITERS, { success: [{ request_put: { key } }] }),
     row(ROOTS, { failure: [{ request_txn: { success: [{ request_delete_range: wider }] } }] }),
   ],
   Compact: [row(ROOTS, { revision: 2 })],
-  History: [row(READERS, folder), row(ROOTS, wider), row(ROOTS, { ...wider, keys_only: true })],
+  History: [read(READERS, folder), read(ROOTS, wider), read(ROOTS, { ...wider, keys_only: true })],
   Rollback: [
     row(EDITORS, { key, revision: 1 }),
     row(EDITORS, { key, revision: 1, dry_run: true }),
@@ -83,8 +88,8 @@ export const RPC_ROWS: Readonly<Record<RpcName, readonly [Row, ...Row[]]>> = {
     row(ROOTS, { ...wider, revision: 2, dry_run: true }),
   ],
   GetSchema: [
-    row([...UNPREFIXED, 'prefixedBinding'], { prefix: b64('a/') }),
-    row(UNPREFIXED, { prefix: '' }),
+    read([...UNPREFIXED, 'prefixedBinding'], { prefix: b64('a/') }),
+    read(UNPREFIXED, { prefix: '' }),
   ],
   StartRollout: [
     row(WRITERS, { prefix, changes: [{ field: 'k' }] }),
@@ -100,29 +105,29 @@ export const RPC_ROWS: Readonly<Record<RpcName, readonly [Row, ...Row[]]>> = {
     row(EDITORS, { prefix: ROLLOUT_PREFIX, id: ROLLOUT_ID, promote: true }),
     row(READERS, { prefix, id: 1 }, { fails: 'rolloutNotRunning' }),
   ],
-  GetRollout: [row(READERS, { prefix }), row(READERS, { prefix, serializable: true })],
+  GetRollout: [read(READERS, { prefix }), read(READERS, { prefix, serializable: true })],
   ReportRollout: [row(WRITERS, { prefix }), row(ROOTS, { prefix: '' })],
-  Watch: [row(READERS, { create_request: folder }), row(ROOTS, { create_request: wider })],
+  Watch: [read(READERS, { create_request: folder }), read(ROOTS, { create_request: wider })],
 
   LeaseGrant: [row(USERS, { TTL: 3600 })],
   LeaseKeepAlive: [row(WRITERS, { ID: LEASE })],
   LeaseTimeToLive: [
     // A binding with a prefix may not see a lease that has other keys.
-    row([...UNPREFIXED, 'prefixedBinding'], { ID: LEASE }),
-    row(READERS, { ID: LEASE, keys: true }),
+    read([...UNPREFIXED, 'prefixedBinding'], { ID: LEASE }),
+    read(READERS, { ID: LEASE, keys: true }),
   ],
-  LeaseLeases: [row(READERS.filter((name) => name !== 'prefixedBinding'))],
+  LeaseLeases: [read(READERS.filter((name) => name !== 'prefixedBinding'))],
   LeaseRevoke: [row(WRITERS, { ID: LEASE })],
 
   Lock: [row(EDITORS, { name: b64('a/lock'), lease: LEASE })],
   Unlock: [row(WRITERS, { key: leader.key })],
   Campaign: [row(EDITORS, { name: b64('a/other'), lease: LEASE })],
-  Leader: [row(READERS, { name: leader.name })],
-  Observe: [row(READERS, { name: leader.name })],
+  Leader: [read(READERS, { name: leader.name })],
+  Observe: [read(READERS, { name: leader.name })],
   Proclaim: [row(EDITORS, { leader, value: b64('new') })],
   Resign: [row(EDITORS, { leader })],
 
-  MemberList: [row(UNPREFIXED)],
+  MemberList: [read(UNPREFIXED)],
   MemberAdd: [row(ROOTS, { peerURLs: ['http://replica-sam.sam:2380'], isLearner: true })],
   MemberUpdate: [
     row(ROOTS, { ID: 1, peerURLs: ['http://m9.oc:2380'] }, { fails: 'memberNotFound' }),
@@ -135,7 +140,7 @@ export const RPC_ROWS: Readonly<Record<RpcName, readonly [Row, ...Row[]]>> = {
   SetCacheLifetime: [row(ROOTS, { lifetime_ms: 60_000 })],
 
   UserAdd: [row(GRANTORS, { name: 'new', password: 'password' })],
-  UserGet: [row([...ROOTS, 'reader'], { name: 'reader' })],
+  UserGet: [read([...ROOTS, 'reader'], { name: 'reader' })],
   UserList: [row(ROOTS)],
   UserChangePassword: [
     row(GRANTORS, { name: 'reader', password: 'other' }),
@@ -181,7 +186,7 @@ export const RPC_ROWS: Readonly<Record<RpcName, readonly [Row, ...Row[]]>> = {
     }),
   ],
 
-  Status: [row(UNPREFIXED)],
+  Status: [read(UNPREFIXED)],
   Alarm: [
     row(UNPREFIXED, { action: 'GET' }),
     row(ROOTS, { action: 'ACTIVATE', memberID: 1, alarm: 'NOSPACE' }),

@@ -63,6 +63,7 @@ const DENIALS = [
   'ownerRequired',
   'forbidden',
   'apiKeyForbidden',
+  'readOnlyBinding',
 ]
 
 const errorOutcome = (reason?: string | null) =>

@@ -54,6 +54,7 @@ export const BINDINGS = {
   anonymousBinding: {},
   editorBinding: { user: 'editor' },
   rootBinding: { user: 'root' },
+  readOnlyBinding: { user: 'root', readOnly: true },
   prefixedBinding: { user: 'root', prefix: 'a/' },
   neighborBinding: { user: 'root', prefix: 'b/' },
 } as const satisfies Record<string, BindingProps>

@@ -32,7 +32,9 @@ async function check(row: Row, cells: readonly Cell[], hasPassword = true): Prom
   let isDone = false
   for (const cell of cells.filter(({ caller }) => row.allowed.includes(caller))) {
     if (isDone && row.isFinal) world = await freshWorld(hasPassword)
+    const before = world.state()
     const outcome = await cell.run(world)
+    if (cell.caller === 'readOnlyBinding' && world.state() !== before) report(cell, 'wrote')
     // A call that deletes a user, for example, succeeds only once. It must still not be denied.
     const isRepeat =
       isDone && !row.isFinal && /exists|NotFound|NotGranted|Running|compacted/i.test(outcome)
@@ -85,7 +87,7 @@ const BINDING_ROUTES: Readonly<Record<string, readonly Caller[]>> = {
   'GET /version': WITH_USER,
   'UPGRADE /v3/session': WITH_USER,
   'UPGRADE /v3/watch': WITH_FOLDER,
-  'UPGRADE /v3/lease/keepalive': WITH_FOLDER,
+  'UPGRADE /v3/lease/keepalive': WITH_FOLDER.filter((caller) => caller !== 'readOnlyBinding'),
 }
 
 test.each(Object.entries(ROUTE_ROWS))('%s over a binding', (route, row) => {
