@@ -175,6 +175,7 @@ const SHARED = [
   'src/rollout/index.ts',
   'src/limits/rollouts.ts',
   'src/schema/index.ts',
+  'src/worker/binding/props.ts',
   'src/worker/http/loopback.ts',
 ]
 

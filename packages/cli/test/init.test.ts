@@ -153,7 +153,7 @@ test.each([
     const binding = { binding: 'QUORATE', service, entrypoint: 'QuorateBinding' }
     const { services, previews } = environmentOf(findConfig(dir), env).data
     expect(services).toEqual([{ ...binding, props: { user } }])
-    expect(previews).toEqual({ services: [{ ...binding, props: { user: `${user}-preview` } }] })
+    expect(previews).toEqual({ services: [{ ...binding, props: { user, readOnly: true } }] })
   }
   expect(await projectFindings(dir)).toMatchObject([{ state: 'passed' }])
 })
@@ -165,7 +165,7 @@ test("an environment's binding keeps the name and the restrictions of the top le
   await init('-e', 'staging', '--yes')
   expect(servicesIn(dir, 'staging')).toEqual([{ ...binding, service: 'store-staging' }])
   expect(listAt(findConfig(dir).data, ['previews', 'services'])).toEqual([
-    { ...binding, props: { user: 'shop-preview', prefix: 'shop/' } },
+    { ...binding, props: { ...props, readOnly: true } },
   ])
 })
 
@@ -174,7 +174,7 @@ test('an environment keeps the previews that it inherits', async () => {
   await init('--yes')
   expect(environmentOf(findConfig(dir), 'staging').data.previews).toMatchObject({
     vars: { A: 'b' },
-    services: [{ binding: 'QUORATE', props: { user: 'app-preview' } }],
+    services: [{ binding: 'QUORATE', props: { user: 'app', readOnly: true } }],
   })
 })
 

@@ -44,7 +44,7 @@ import { readLogin, saveLogin } from '../logins.ts'
 import { show, write } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
 import { jurisdictionOption, placementEnv, printWarnings, warnAboutRegions } from '../placement.ts'
-import { APP_USER, DEFAULT_SERVICE, previewUser, serviceEntry } from '../project/binding.ts'
+import { APP_USER, DEFAULT_SERVICE, serviceEntry } from '../project/binding.ts'
 import {
   defaultWorker,
   findDeployment,
@@ -226,7 +226,6 @@ function formatSteps(plan: Plan): string {
   Set its secret ${SECRET} to ${password === undefined ? 'a random password' : 'your password'}.
   Create the cluster ${cluster}.
   Add the user ${binding.props.user}, who has no password and may write all keys but schemas.
-  Add the user ${previewUser(binding.props.user)}, who may only read.
 ${addReplicas}If it exists:
   Upload a new version with the bindings of the deployed version.
   Send all traffic to the new version.

@@ -5,15 +5,14 @@
 
 import { QuorateError } from '@quorate/client'
 import { AuthStatus, RoleGet, UserGet } from '@quorate/client/rpc'
-import { DEFAULT_CLUSTER, isName } from '../../../../src/cluster/names.ts'
+import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
+import { validateProps } from '../../../../src/worker/binding/props.ts'
 import { clientTo, endpointUrls } from '../connect.ts'
 import type { Globals } from '../globals.ts'
 import { APP_USER, DEFAULT_SERVICE, ENTRYPOINT } from '../project/binding.ts'
 import { type Config, listAt } from '../project/config.ts'
 import { hasReason } from '../reason.ts'
 import { type Finding, failure, warning } from './finding.ts'
-
-const PROPS = ['user', 'cluster', 'prefix']
 
 interface Binding {
   /** The binding's name in messages, such as `the binding QUORATE`. */
@@ -51,23 +50,9 @@ export function bindingFindings({ title, entrypoint, props }: Binding): Finding[
         `Give it entrypoint = "${ENTRYPOINT}".`,
       ),
     ]
-  const valid = `Valid props are the strings ${PROPS.join(', ')}.`
-  if (typeof props !== 'object' || props === null || Array.isArray(props))
-    return [failure(`the props of ${title} are not an object`, valid)]
-  return Object.entries(props).flatMap(([name, value]) => {
-    if (!PROPS.includes(name)) return [failure(`${title} has the unknown prop "${name}"`, valid)]
-    if (typeof value !== 'string')
-      return [failure(`props.${name} of ${title} is not a string`, valid)]
-    if (value === '') return [failure(`props.${name} of ${title} is empty`, 'Set it or remove it.')]
-    return name === 'cluster' && !isName(value)
-      ? [
-          failure(
-            `props.cluster of ${title} is not a cluster name`,
-            'Use 1 to 63 of a-z, 0-9 and -.',
-          ),
-        ]
-      : []
-  })
+  const problem = validateProps(props)
+  if (problem === null) return []
+  return [failure(`${title} has invalid props: ${problem}`, 'Correct them, or every call fails.')]
 }
 
 /**
@@ -89,7 +74,10 @@ export async function userFindings(binding: Binding, deployment: Deployment): Pr
   }
   if (needsUser === undefined) return []
   const client = await clientTo(urls, globals, { cluster })
-  const create = `quorate --endpoints ${urls[0]} --cluster-name ${cluster} --password <password> deploy --name ${service} --app-user ${user.replace(/-preview$/, '')}`
+  // Creating 0.3.0's user for previews would give it write access.
+  const create = user.endsWith('-preview')
+    ? 'quorate init, after you have removed this binding'
+    : `quorate --endpoints ${urls[0]} --cluster-name ${cluster} --password <password> deploy --name ${service} --app-user ${user}`
   try {
     if (!needsUser && !(await client.call(AuthStatus, {})).enabled) return []
     const { roles } = await client.call(UserGet, { name: user })

@@ -136,16 +136,23 @@ function previewFindings(data: Config['data']): Finding[] {
     (hasMembers(data) || bindingsOf(data).length > 0)
   )
     return [warning('previews have no binding to Quorate', 'Run: quorate init')]
-  const identity = ({ service, props }: Config['data']) =>
-    [service, Object(props).cluster, Object(props).user].join()
-  return own
-    .filter((binding) => bindingsOf(data).map(identity).includes(identity(binding)))
-    .map(({ binding }) =>
-      warning(
-        `the binding ${binding} of previews has the app's own user, so any branch can change its keys`,
-        'Remove it from previews, and run: quorate init',
-      ),
-    )
+  return own.flatMap(({ binding, service, props }) => {
+    const { cluster, user, prefix = '', readOnly } = Object(props)
+    const report = (problem: string, advice: string) =>
+      warning(`the binding ${binding} of previews ${problem}`, advice)
+    if (String(user).endsWith('-preview'))
+      return report(
+        `acts as ${user}, who may read more than the app`,
+        'Remove it from previews, and run "quorate init". Delete the user once nothing uses it.',
+      )
+    const apps = bindingsOf(data)
+      .flatMap((app) => (app.service === service ? [Object(app.props)] : []))
+      .filter((app) => app.cluster === cluster && app.user === user)
+    if (apps.length === 0) return []
+    if (!readOnly) return report('lets any branch change your keys', 'Add props.readOnly = true.')
+    if (apps.some((app) => String(prefix).startsWith(app.prefix ?? ''))) return []
+    return report('can read more than the app', "Give it the app's props.prefix.")
+  })
 }
 
 async function environmentFindings(

@@ -7,7 +7,6 @@ import {
   bindingsOf,
   DEFAULT_SERVICE,
   ENTRYPOINT,
-  previewUser,
   serviceEntry,
 } from '../project/binding.ts'
 import { type Addition, type Config, listAt } from '../project/config.ts'
@@ -83,9 +82,11 @@ export function servicePreviews(data: Config['data'], previews: Config['data']):
   return bindingsOf(data)
     .filter(({ binding }) => !listAt(previews, path).some((entry) => entry.binding === binding))
     .map(({ binding, service, props }) => {
-      const user = previewUser(Object(props).user ?? APP_USER)
       const entry = { binding: String(binding), service: String(service), entrypoint: ENTRYPOINT }
-      return { path, entry: { ...entry, props: { ...Object(props), user } } }
+      return {
+        path,
+        entry: { ...entry, props: { user: APP_USER, ...Object(props), readOnly: true } },
+      }
     })
 }
 

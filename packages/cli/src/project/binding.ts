@@ -8,11 +8,6 @@ export const DEFAULT_SERVICE = 'quorate'
 /** The user that `quorate deploy` creates and `quorate init` binds as. */
 export const APP_USER = 'app'
 
-/** Returns the read-only user for the previews of an app. `quorate deploy` creates it too. */
-export function previewUser(appUser: string): string {
-  return `${appUser}-preview`
-}
-
 /** Returns the service bindings to Quorate in an environment's settings. */
 export function bindingsOf(data: Config['data']) {
   return listAt(data, ['services']).filter((entry) => entry?.entrypoint === ENTRYPOINT)
