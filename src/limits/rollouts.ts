@@ -26,6 +26,12 @@ export const MAX_ROLLOUT_FIELDS = 16
 export const MAX_ROLLOUT_BYTES = 24 * KiB
 
 /**
+ * The routes that a rollout compares one by one. If exceeded: the routes that are reported later in
+ * a stage count only toward the whole app. Test: `test/rollout/tally.test.ts`
+ */
+export const MAX_ROLLOUT_ROUTES = 16
+
+/**
  * The stages of a rollout. If exceeded: `invalidRollout`. Test:
  * `test/worker/service/rollouts.test.ts`
  */

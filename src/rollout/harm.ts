@@ -1,27 +1,40 @@
-/** Looks for the ways in which the trial is worse than the control, and describes them. */
+/**
+ * Looks for the ways in which the trial group does worse than the control group. Each comparison
+ * asks whether the difference is big enough to matter, and how strong the evidence is that it is
+ * not chance. "The verdict" in docs/internals/rollouts.md has an example.
+ */
 import { trialShare } from './sampling.ts'
 import { compare, mean, shortfall, withoutWorst } from './statistics.ts'
 import { millisecondsOf, type Outcomes, quieterBy, slownessOf, type Traffic } from './tally.ts'
 import type { Plan, Setting, Signal } from './types.ts'
 import type { Samples } from './users.ts'
 
-/** The evidence that makes a difference clear. Chance rarely reaches it, however often we look. */
+/**
+ * Evidence of this strength aborts a rollout. It is 4.2 standard deviations, far more than a single
+ * test needs, because the member repeats the test as reports arrive.
+ */
 const CLEAR = 9
-/** The evidence that holds a stage: for any difference that matters, and for a large one. */
-const [SUSPECT, SUSPECT_IF_LARGE] = [3, 0.5]
-/** The evidence that aborts if a very large difference has lasted. */
-const LASTING = 1
+/** Evidence of this strength holds the stage, until more reports decide. */
+const SUSPECT = 3
+/** A large difference holds the stage on much weaker evidence, because missing it costs more. */
+const SUSPECT_IF_LARGE = 0.5
+/**
+ * An app with a few busy users never reaches CLEAR, and a hold would keep harming them. So twice a
+ * large difference aborts on this evidence, once the trial's users average this many requests.
+ */
+const LASTING = { evidence: 1, requests: 30 }
 /** Durations are compared with this much added, so that a few milliseconds make no difference. */
 const LATENCY_FLOOR_MS = 100
 /** With fewer users in the trial, the test's approximation is too rough for a clear result. */
 const MIN_CLEAR_USERS = 4
-/** After this many requests per user, more of them would not change a difference. */
-const LASTING_REQUESTS = 30
 /** How long a request may be in flight: the client's default `failAfter`, and its report. */
 const IN_FLIGHT_MS = 12_000
 
 export interface Finding {
-  /** `harm` aborts. `loss` is clear too, but may have other causes. `doubt` may be chance. */
+  /**
+   * `harm` aborts the rollout. The others hold its stage: a `doubt` may be chance, and a `loss`
+   * means that reports are clearly missing, although the change may not be the cause.
+   */
   readonly kind: 'harm' | 'loss' | 'doubt'
   /** A sentence without its period. */
   readonly text: string
@@ -39,6 +52,8 @@ interface Scope {
   readonly plan: Plan
   readonly subject: string
   readonly requests: Samples
+  /** Added to the evidence that a finding needs. */
+  readonly margin: number
 }
 
 const share = (what: string) => (trial: number, control: number) =>
@@ -48,8 +63,9 @@ const RULES: Readonly<
   Record<Exclude<keyof Outcomes, 'requests' | 'slowness'> | 'unfinished', Rule>
 > = {
   errors: { signal: 'errors', effects: [0.001, 0.02], describe: share('failed') },
-  clientErrors: { signal: '4xx', effects: [0.02, 0.15], describe: share('got a 4xx status') },
-  redirects: { signal: 'redirects', effects: [0.02, 0.15], describe: share('were redirected') },
+  // Some users always get these, such as those who are logged out, so groups differ more by chance.
+  clientErrors: { signal: '4xx', effects: [0.02, 0.4], describe: share('got a 4xx status') },
+  redirects: { signal: 'redirects', effects: [0.02, 0.4], describe: share('were redirected') },
   unfinished: { signal: 'traffic', effects: [0.01, 0.2], describe: share('did not finish') },
 }
 
@@ -64,12 +80,17 @@ function latencyRule({ control }: Samples): Rule {
   }
 }
 
-/** Judges the requests that read a field, or any changed field. */
-export function judgeOutcomes(plan: Plan, outcomes: Outcomes, field?: string): Finding[] {
-  const subject = `Of the requests that read ${field === undefined ? 'the change' : quote(field)}`
+/** Judges how some requests ended. They are one of `sets` similar sets, such as the routes. */
+export function judgeOutcomes(
+  plan: Plan,
+  subject: string,
+  outcomes: Outcomes,
+  sets = 1,
+): Finding[] {
   // A repaired request may now get a 404 or a redirect, which is no worse than its error was.
   const repaired = Math.max(0, -compare(outcomes.errors).excess)
-  const scope = { plan, subject, requests: outcomes.requests }
+  // With ten routes, chance has ten tries, so a finding must be ten times less likely.
+  const scope = { plan, subject, requests: outcomes.requests, margin: Math.log(sets) }
   return [
     judge(scope, RULES.errors, outcomes.errors),
     judge(scope, RULES.clientErrors, outcomes.clientErrors, repaired),
@@ -87,7 +108,9 @@ export function judgeTraffic(
 ): Finding[] {
   if (plan.ignore.includes('traffic')) return []
   const findings: Finding[] = []
-  const killed = judge({ plan, subject: 'Of all requests', requests }, RULES.unfinished, unfinished)
+  const scope = { plan, subject: 'Of all requests', requests, margin: 0 }
+  const killed = judge(scope, RULES.unfinished, unfinished)
+  // Requests from the last seconds may still be running. Early in a step, they are a large share.
   const mayBeInFlight = compare(unfinished).excess * spanMs < IN_FLIGHT_MS
   if (killed) findings.push(mayBeInFlight ? { ...killed, kind: 'doubt' } : killed)
   const lost = (evidence: number, text: string) => {
@@ -95,6 +118,7 @@ export function judgeTraffic(
   }
   const { trial, control } = unfinished
   const inTrial = trialShare(plan, stage)
+  // How many sampled users the trial should have for each one in the control group.
   const odds = inTrial / trialOneIn / ((1 - inTrial) / controlOneIn)
   const expected = odds * control.users
   if (trial.users < 0.9 * expected)
@@ -111,8 +135,9 @@ export function judgeTraffic(
   return findings
 }
 
+/** Applies one rule. The trial may be worse by `allowance` without that counting. */
 function judge(
-  { plan, subject, requests }: Scope,
+  { plan, subject, requests, margin }: Scope,
   { signal, effects, describe }: Rule,
   samples: Samples,
   allowance = 0,
@@ -120,17 +145,14 @@ function judge(
   if (plan.ignore.includes(signal)) return undefined
   const { excess, evidence } = compare(samples)
   const [matters, large] = effects
-  // Each field is another opportunity for chance, so the thresholds rise with their number.
-  const correction = Math.log(Math.max(1, plan.fields.length))
-  const needed = excess - allowance >= large ? SUSPECT_IF_LARGE : SUSPECT + correction
+  const needed = margin + (excess - allowance >= large ? SUSPECT_IF_LARGE : SUSPECT)
   if (excess - allowance < matters || evidence < needed) return undefined
   const { trial, control } = samples
-  const isClear = evidence >= CLEAR + correction && trial.users >= MIN_CLEAR_USERS
-  // A few busy users can never make a difference clear, and waiting would only harm them more.
+  const isClear = evidence >= CLEAR + margin && trial.users >= MIN_CLEAR_USERS
   const isLasting =
-    evidence >= LASTING &&
+    evidence >= LASTING.evidence &&
     excess - allowance >= 2 * large &&
-    mean(withoutWorst(requests.trial)) >= LASTING_REQUESTS
+    mean(withoutWorst(requests.trial)) >= LASTING.requests
   return {
     kind: isClear || isLasting ? 'harm' : 'doubt',
     text: `${subject}, ${describe(mean(trial), mean(control))} (${trial.users} and ${control.users} users)`,
@@ -143,8 +165,4 @@ export function percent(fraction: number): string {
 
 export function count(n: number, noun: string): string {
   return `${n} ${noun}${n === 1 ? '' : 's'}`
-}
-
-export function quote(field: string): string {
-  return `\`${field.length > 60 ? `${field.slice(0, 59).toWellFormed()}…` : field}\``
 }

@@ -14,7 +14,7 @@ const MAX_RAISE = 32
 const SPIKE_MS = 5000
 const MAX_ONE_IN = 1_000_000
 
-/** At 25,000 requests per second, it sends 100 reports per second. */
+/** The traffic is unknown at first, so this suits an app with 25,000 requests per second. */
 export const FIRST_SETTING: Setting = { stage: 0, trialOneIn: 1, controlOneIn: 512 }
 
 /** Returns the share of all users that is in the trial at a stage. */
@@ -61,10 +61,12 @@ export function settingFor(
   const seconds = tally.spanMs / 1000
   // A short measurement sees only some of the users, however many there are.
   const users = Math.max(TARGET_USERS, Math.min(3 * plan.minUsers, TARGET_RATE * seconds))
+  // The factor by which the sample could shrink, and still have enough requests and enough users.
   const surplus = Math.min(
     tally.controlRate(now) / TARGET_RATE,
     tally.traffic.requests.control.users / users,
   )
+  // A group that had all of the app's users would need to sample one in this many.
   const everyone = (surplus * position.controlOneIn) / (1 - trialShare(plan, position.stage))
   const oneIn = (share: number) => Math.min(MAX_ONE_IN, Math.max(1, Math.round(share * everyone)))
   const share = trialShare(plan, stage)

@@ -1,17 +1,18 @@
 /** The counts of one step of a rollout. */
-import { invariant } from '../base/invariant.ts'
-import { MAX_TALLY_BYTES } from '../limits.ts'
+import { textOf } from '../base/bytes.ts'
+import { MAX_ROLLOUT_ROUTES } from '../limits.ts'
 import { mean } from './statistics.ts'
 import type { Figures, GroupFigures, Report } from './types.ts'
 import { type Samples, UserTable } from './users.ts'
 
-/** Change it with the layout, so that a new release drops the counts of an old one. */
-const FORMAT = 3
+/** Change it with the layout. After an upgrade or a rollback, the member then counts from zero. */
+const FORMAT = 4
 const REJECTION_BYTES = 200
-/** The size of a table, unless there are too many fields. It has 1,000 or 600 rows. */
-const TABLE_BYTES = 24 * 1024
-/** The memory left for the objects that point into the buffer. */
-const OVERHEAD_BYTES = 16 * 1024
+/** Routes whose names start with the same bytes are counted as one. */
+const ROUTE_NAME_BYTES = 80
+/** All tables must fit into MAX_TALLY_BYTES, and leave some of it for the objects around them. */
+const LARGE_TABLE_BYTES = 24 * 1024
+const SMALL_TABLE_BYTES = 3.5 * 1024
 /** A user's further requests are ignored, so that no counter overflows. */
 const MAX_REQUESTS = 100_000
 /** How long a request counts toward the current rate: the time constant of its decay. */
@@ -20,7 +21,7 @@ const RATE_MS = 30_000
 /** The numbers at the start of the buffer. */
 const HEAD = {
   checksum: 0,
-  fields: 1,
+  untriedFields: 1,
   firstAt: 2,
   controlAt: 3,
   recentRequests: 4,
@@ -33,17 +34,23 @@ const HEAD = {
   reports: 11,
 }
 const HEAD_BYTES = 8 * Object.keys(HEAD).length
+const ROUTES_BYTES = MAX_ROLLOUT_ROUTES * (ROUTE_NAME_BYTES + SMALL_TABLE_BYTES)
+const BYTES =
+  HEAD_BYTES + REJECTION_BYTES + 2 * LARGE_TABLE_BYTES + SMALL_TABLE_BYTES + ROUTES_BYTES
 
-/** The counters of a user's requests, whatever they read. */
+/** A user's counters in the table of traffic. */
 const [STARTED, ENDED] = [0, 1]
-/** The counters of a user's requests that read a field. */
-const [READS, ERRORS, CLIENT_ERRORS, REDIRECTS, SLOWNESS] = [0, 1, 2, 3, 4]
+/** A user's counters in a table of outcomes. */
+const [REQUESTS, ERRORS, CLIENT_ERRORS, REDIRECTS, SLOWNESS] = [0, 1, 2, 3, 4]
 
 /** Longer durations count as this long, in milliseconds. */
 const MAX_DURATION_MS = 30_000
 const REQUESTS_RANGE = Math.log(MAX_REQUESTS)
 
-/** Returns the rise in the measure `quietness` if users send `factor` times fewer requests. */
+/**
+ * The measure `quietness` falls with the logarithm of a user's requests. Returns how much it rises
+ * if the user sends `factor` times fewer.
+ */
 export const quieterBy = (factor: number): number => Math.log(factor) / REQUESTS_RANGE
 /** The measure `slowness` is a mean duration, as a share of the longest. */
 export const slownessOf = (ms: number): number => ms / MAX_DURATION_MS
@@ -60,55 +67,59 @@ const TRAFFIC = {
   quietness: (row: Uint32Array, at: number) => 1 - quieterBy(requestsOf(row, at)),
 }
 const OUTCOMES = {
-  requests: (row: Uint32Array, at: number) => get(row, at + READS),
-  errors: (row: Uint32Array, at: number) => get(row, at + ERRORS) / get(row, at + READS),
+  requests: (row: Uint32Array, at: number) => get(row, at + REQUESTS),
+  errors: (row: Uint32Array, at: number) => get(row, at + ERRORS) / get(row, at + REQUESTS),
   clientErrors: (row: Uint32Array, at: number) =>
-    get(row, at + CLIENT_ERRORS) / get(row, at + READS),
-  redirects: (row: Uint32Array, at: number) => get(row, at + REDIRECTS) / get(row, at + READS),
+    get(row, at + CLIENT_ERRORS) / get(row, at + REQUESTS),
+  redirects: (row: Uint32Array, at: number) => get(row, at + REDIRECTS) / get(row, at + REQUESTS),
   // Failures are not timed. They are often fast, which would make a repair look slow.
   slowness: (row: Uint32Array, at: number) =>
     get(row, at + SLOWNESS) /
     (MAX_DURATION_MS *
-      (get(row, at + READS) - get(row, at + ERRORS) - get(row, at + CLIENT_ERRORS))),
+      (get(row, at + REQUESTS) - get(row, at + ERRORS) - get(row, at + CLIENT_ERRORS))),
 }
 
 export type Traffic = Readonly<Record<keyof typeof TRAFFIC, Samples>>
 export type Outcomes = Readonly<Record<keyof typeof OUTCOMES, Samples>>
 
-/** All its state is in one buffer, whose size depends only on the number of fields. */
+type OutcomeTable = UserTable<keyof Outcomes>
+
+/** All its state is in one buffer of a fixed size, which the member stores as it is. */
 export class Tally {
   readonly #bytes: Uint8Array
+  /** A bit for each changed field. */
+  readonly #changedFields: number
   readonly #head: Float64Array
   readonly #rejection: Uint8Array
   readonly #traffic: UserTable<keyof Traffic>
-  /** One table for each field. If there are several, a last one is for any of them. */
-  readonly #outcomes: readonly UserTable<keyof Outcomes>[]
+  readonly #outcomes: OutcomeTable
+  readonly #allOutcomes: OutcomeTable
+  /** In the order of their first reports. The unused ones have no name. */
+  readonly #routes: { name: string; readonly stored: Uint8Array; readonly table: OutcomeTable }[]
 
-  constructor(fieldCount: number) {
-    const tables = fieldCount > 1 ? fieldCount + 1 : 1
-    const trafficAt = HEAD_BYTES + REJECTION_BYTES
-    const outcomesAt = trafficAt + TABLE_BYTES
-    const available = MAX_TALLY_BYTES - OVERHEAD_BYTES - outcomesAt
-    const size = Math.min(TABLE_BYTES, 8 * Math.floor(available / tables / 8))
-    this.#bytes = new Uint8Array(outcomesAt + tables * size)
+  /** It starts empty if the `encoded` counts are damaged, or have another release's layout. */
+  constructor(fieldCount: number, encoded?: Uint8Array) {
+    this.#changedFields = 2 ** fieldCount - 1
+    this.#bytes = new Uint8Array(BYTES)
     this.#head = new Float64Array(this.#bytes.buffer, 0, HEAD_BYTES / 8)
-    this.#head[HEAD.fields] = fieldCount
-    this.#rejection = this.#bytes.subarray(HEAD_BYTES, trafficAt)
-    this.#traffic = new UserTable(this.#bytes.subarray(trafficAt, outcomesAt), 2, TRAFFIC)
-    this.#outcomes = Array.from({ length: tables }, (_, i) => {
-      const at = outcomesAt + i * size
-      return new UserTable(this.#bytes.subarray(at, at + size), 5, OUTCOMES)
+    if (encoded?.length === BYTES) {
+      this.#bytes.set(encoded)
+      if (this.#get(HEAD.checksum) !== this.#checksum()) this.#bytes.fill(0)
+    }
+    let end = HEAD_BYTES
+    const take = (bytes: number): Uint8Array => {
+      end += bytes
+      return this.#bytes.subarray(end - bytes, end)
+    }
+    const outcomeTable = (bytes: number) => new UserTable(take(bytes), 5, OUTCOMES)
+    this.#rejection = take(REJECTION_BYTES)
+    this.#traffic = new UserTable(take(LARGE_TABLE_BYTES), 2, TRAFFIC)
+    this.#outcomes = outcomeTable(LARGE_TABLE_BYTES)
+    this.#allOutcomes = outcomeTable(SMALL_TABLE_BYTES)
+    this.#routes = Array.from({ length: MAX_ROLLOUT_ROUTES }, () => {
+      const stored = take(ROUTE_NAME_BYTES)
+      return { name: readText(stored), stored, table: outcomeTable(SMALL_TABLE_BYTES) }
     })
-  }
-
-  /** Returns an empty tally if the bytes are damaged, or are for another number of fields. */
-  static decode(bytes: Uint8Array, fieldCount: number): Tally {
-    const tally = new Tally(fieldCount)
-    if (bytes.length !== tally.#bytes.length) return tally
-    tally.#bytes.set(bytes)
-    const isIntact =
-      tally.#get(HEAD.checksum) === tally.#checksum() && tally.#get(HEAD.fields) === fieldCount
-    return isIntact ? tally : new Tally(fieldCount)
   }
 
   encode(): Uint8Array {
@@ -148,27 +159,40 @@ export class Tally {
     return this.#get(HEAD.denied)
   }
 
-  /** The first rejection of the candidate, and whether a second user's request had one too. */
+  /** A bit for each changed field that some request could not try. */
+  get untriedFields(): number {
+    return this.#get(HEAD.untriedFields)
+  }
+
+  /** The first rejection of a trial value, and whether a second user's request had one too. */
   get rejection(): { readonly text: string; readonly isConfirmed: boolean } | undefined {
     const users = this.#get(HEAD.rejectedUsers)
-    if (users === 0) return undefined
-    const text = new TextDecoder().decode(this.#rejection).replaceAll('\0', '')
-    return { text, isConfirmed: users > 1 }
+    return users > 0 ? { text: readText(this.#rejection), isConfirmed: users > 1 } : undefined
   }
 
   get traffic(): Traffic {
     return this.#traffic.samples()
   }
 
-  /** Returns the outcomes of the requests that read a field, by default any changed one. */
-  outcomes(field = this.#outcomes.length - 1): Outcomes {
-    const table = this.#outcomes[field]
-    invariant(table !== undefined, 'the tally has a table for each field')
-    return table.samples()
+  /** The requests that could try the whole change. Only they can get it promoted. */
+  get outcomes(): Outcomes {
+    return this.#outcomes.samples()
+  }
+
+  /** The same requests, for each route that has a table. */
+  get routes(): { readonly name: string; readonly outcomes: Outcomes }[] {
+    return this.#routes.flatMap(({ name, table }) =>
+      name ? { name, outcomes: table.samples() } : [],
+    )
+  }
+
+  /** Also includes the requests that could try only a part of the change, which can do harm too. */
+  get allOutcomes(): Outcomes {
+    return this.#allOutcomes.samples()
   }
 
   get figures(): Figures {
-    const { errors, clientErrors, redirects, slowness } = this.outcomes()
+    const { errors, clientErrors, redirects, slowness } = this.outcomes
     const of = (group: keyof Figures): GroupFigures => ({
       users: errors[group].users,
       errorPpm: Math.round(1e6 * mean(errors[group])),
@@ -200,14 +224,25 @@ export class Tally {
     const counter = at + (outcome === 'started' ? STARTED : ENDED)
     if (at >= 0 && get(rows, counter) < MAX_REQUESTS) rows[counter] = get(rows, counter) + 1
     if (outcome === 'started') return
-    const fields = this.#get(HEAD.fields)
-    let hasRead = false
-    for (let field = 0; field < fields; field++) {
-      if ((report.fieldsRead & (1 << field)) === 0) continue
-      this.#count(field, user, report)
-      hasRead = true
-    }
-    if (hasRead && fields > 1) this.#count(fields, user, report)
+    this.#count(this.#allOutcomes, user, report)
+    const untried = this.#changedFields & ~report.fields
+    this.#head[HEAD.untriedFields] = this.untriedFields | untried
+    if (untried !== 0) return
+    this.#count(this.#outcomes, user, report)
+    const table = report.route && this.#tableOf(report.route)
+    if (table) this.#count(table, user, report)
+  }
+
+  /** Returns a route's table, or undefined if other routes have taken them all. */
+  #tableOf(reported: string): OutcomeTable | undefined {
+    const known = this.#routes.find(({ name }) => name === reported)
+    if (known) return known.table
+    const name = readText(writeText(new Uint8Array(ROUTE_NAME_BYTES), reported))
+    const route = this.#routes.find((other) => other.name === name || other.name === '')
+    if (route === undefined) return undefined
+    route.name = name
+    writeText(route.stored, name)
+    return route.table
   }
 
   #start(isTrial: boolean, now: number): void {
@@ -217,12 +252,11 @@ export class Tally {
     this.#head[HEAD.controlAt] = now
   }
 
-  #count(index: number, user: number, { isTrial, outcome, durationMs }: Report): void {
-    const table = this.#outcomes[index]
-    const at = table?.find(user, isTrial) ?? -1
-    if (!table || at < 0 || get(table.rows, at + READS) >= MAX_REQUESTS) return
+  #count(table: OutcomeTable, user: number, { isTrial, outcome, durationMs }: Report): void {
+    const at = table.find(user, isTrial)
+    if (at < 0 || get(table.rows, at + REQUESTS) >= MAX_REQUESTS) return
     const { rows } = table
-    rows[at + READS] = get(rows, at + READS) + 1
+    rows[at + REQUESTS] = get(rows, at + REQUESTS) + 1
     if (outcome === 'error') rows[at + ERRORS] = get(rows, at + ERRORS) + 1
     else if (outcome === 'clientError') rows[at + CLIENT_ERRORS] = get(rows, at + CLIENT_ERRORS) + 1
     else {
@@ -239,9 +273,7 @@ export class Tally {
     }
     this.#head[HEAD.rejectedUsers] = 1
     this.#head[HEAD.rejectedUser] = user
-    // The text ends up in terminals, so it must have no control characters.
-    const printable = text.slice(0, REJECTION_BYTES).replace(/\p{C}/gu, ' ')
-    new TextEncoder().encodeInto(printable, this.#rejection)
+    writeText(this.#rejection, text)
   }
 
   #recentRequests(now: number): number {
@@ -265,4 +297,14 @@ export class Tally {
       hash = Math.imul(hash ^ word, 0x01000193)
     return hash
   }
+}
+
+/** Stores as much of a reported text as fits. Terminals show it, so it must be printable. */
+function writeText(memory: Uint8Array, text: string): Uint8Array {
+  new TextEncoder().encodeInto(text.slice(0, memory.length).replace(/\p{C}/gu, ' '), memory)
+  return memory
+}
+
+function readText(memory: Uint8Array): string {
+  return textOf(memory).replaceAll('\0', '')
 }

@@ -6,13 +6,13 @@ export type Signal = (typeof SIGNALS)[number]
 
 /** What the starter chose. Times are in milliseconds since the epoch. */
 export interface Plan {
-  /** The names of the changed fields. Bit n of `Report.fieldsRead` stands for the nth. */
+  /** The names of the changed fields. Bit n of `Report.fields` stands for the nth. */
   readonly fields: readonly string[]
   /** The percentage of users in the trial at stages 1 and up. At stage 0, it has none. */
   readonly stages: readonly number[]
   /** How long each of those stages runs at least. */
   readonly bakeMs: number
-  /** How many users of each group must have read each field before a promotion. */
+  /** How many users of each group a promotion needs. */
   readonly minUsers: number
   readonly ignore: readonly Signal[]
   readonly deadline: number
@@ -49,10 +49,12 @@ export interface Report {
   readonly user: number
   readonly isTrial: boolean
   readonly outcome: Outcome
-  /** A bit for each changed field that the request read. */
-  readonly fieldsRead: number
+  /** Any text that the app has chosen. Empty if it names no routes. */
+  readonly route: string
+  /** A bit for each changed field that the request could try. */
+  readonly fields: number
   readonly durationMs: number
-  /** Set if the app's validator rejected the candidate: the field, and the validator's message. */
+  /** Set if the app's validator rejected a trial value: the field, and the validator's message. */
   readonly rejection?: string | undefined
 }
 

@@ -1,10 +1,10 @@
 /** Decides what a rollout does next. See "The verdict" in docs/internals/rollouts.md. */
 import { MAX_HELD_REQUESTS, MAX_ROLLOUT_HOLD_MS } from '../limits.ts'
-import { count, type Finding, judgeOutcomes, judgeTraffic, percent, quote } from './harm.ts'
+import { count, type Finding, judgeOutcomes, judgeTraffic, percent } from './harm.ts'
 import { afterMeasuring, afterSpike, settingFor } from './sampling.ts'
 import { mean, upperBound } from './statistics.ts'
-import type { Outcomes, Tally } from './tally.ts'
-import type { Decision, Plan, Position } from './types.ts'
+import type { Tally } from './tally.ts'
+import { type Decision, type Plan, type Position, SIGNALS } from './types.ts'
 import type { Samples } from './users.ts'
 
 const DAY_MS = 86_400_000
@@ -22,21 +22,15 @@ const MEASURE_MS = 10_000
 const SILENCE_MS = 60_000
 /**
  * The requests that each group needs for a promotion, so that a loss of half of them would show.
- * A starter who lowers `minUsers` needs only its square.
+ * With a low `minUsers`, its square is enough, so that a tiny app can finish.
  */
 const MIN_REQUESTS = 150
 
-interface Field {
-  readonly name: string
-  readonly outcomes: Outcomes
-}
-
-/** Returns the next action. An empty tally can only raise the sampling of stage 0, or time out. */
+/** Returns the next action. Without reports, a rollout never reaches a later stage. */
 export function decide(plan: Plan, position: Position, tally: Tally, now: number): Decision {
   const { stage, stepStartedAt } = position
   const { rejection, firstAt = now } = tally
-  const fields = plan.fields.map((name, i) => ({ name, outcomes: tally.outcomes(i) }))
-  const findings = stage === 0 ? [] : findingsOf(plan, position, tally, fields)
+  const findings = stage === 0 ? [] : findingsOf(plan, position, tally)
   const rejected = rejection && `The app rejected the change: ${rejection.text}`
   if (rejected && rejection.isConfirmed) return { kind: 'abort', reason: rejected }
   const harm = findings.find(({ kind }) => kind === 'harm')
@@ -46,6 +40,7 @@ export function decide(plan: Plan, position: Position, tally: Tally, now: number
   const loss = findings.find(({ kind }) => kind === 'loss')
   const { trial, control } = tally.requests
   const days = Math.max(1, (now - stepStartedAt) / DAY_MS)
+  // Reports cost requests, so only a quiet app may stay in the last stage until the deadline.
   const mayWait = isFinal && !loss && trial + control + tally.anonymous < MAX_HELD_REQUESTS * days
   const heldUntil = mayWait ? Infinity : stepStartedAt + plan.bakeMs + MAX_ROLLOUT_HOLD_MS
   const wait = (reason: string, until = Infinity): Decision => {
@@ -53,7 +48,7 @@ export function decide(plan: Plan, position: Position, tally: Tally, now: number
     if (now >= heldUntil) return { kind: 'abort', reason: `The stage has timed out. ${reason}` }
     return { kind: 'wait', until: Math.min(until, heldUntil, plan.deadline), reason }
   }
-  // This comes before any step, which would forget the finding.
+  // A new step resets the counts, so none may start while there is a finding.
   const doubt = loss ?? findings[0]
   if (rejected) return wait(rejected)
   if (doubt)
@@ -71,24 +66,23 @@ export function decide(plan: Plan, position: Position, tally: Tally, now: number
   if (lowered && !isOver) return { kind: 'step', setting: lowered }
 
   const bakedAt = firstAt + plan.bakeMs
-  const missing = isFinal ? missingEvidence(plan, tally, fields) : undefined
+  const missing = isFinal ? missingEvidence(plan, tally) : undefined
   if (now < bakedAt || isOver)
-    return wait(missing ?? 'No harm so far. Waiting for the bake time to pass.', bakedAt)
+    return wait(missing ?? `Waiting for the bake time to pass.${untried(plan, tally)}`, bakedAt)
   const obstacle = missing ?? missingControl(plan, tally, now)
   if (obstacle) return wait(obstacle)
-  if (isFinal) return { kind: 'promote', reason: promotion(plan, tally, fields) }
+  if (isFinal) return { kind: 'promote', reason: promotion(plan, tally) }
   return { kind: 'step', setting: settingFor(stage + 1, plan, position, tally, now) }
 }
 
-function findingsOf(
-  plan: Plan,
-  position: Position,
-  tally: Tally,
-  fields: readonly Field[],
-): Finding[] {
+function findingsOf(plan: Plan, position: Position, tally: Tally): Finding[] {
+  const { routes } = tally
   return [
-    ...fields.flatMap(({ name, outcomes }) => judgeOutcomes(plan, outcomes, name)),
-    ...(fields.length > 1 ? judgeOutcomes(plan, tally.outcomes()) : []),
+    ...routes.flatMap(({ name, outcomes }) =>
+      judgeOutcomes(plan, `Of the requests to \`${name}\``, outcomes, routes.length),
+    ),
+    ...judgeOutcomes(plan, 'Of the compared requests', tally.outcomes),
+    ...(tally.untriedFields ? judgeOutcomes(plan, 'Of all requests', tally.allOutcomes) : []),
     ...judgeTraffic(plan, position, tally.traffic, tally.spanMs),
   ]
 }
@@ -112,21 +106,19 @@ function missingControl(plan: Plan, tally: Tally, now: number): string | undefin
 }
 
 /** Returns what a promotion still needs. */
-function missingEvidence(plan: Plan, tally: Tally, fields: readonly Field[]): string | undefined {
+function missingEvidence(plan: Plan, tally: Tally): string | undefined {
   const groups = [
     ['trial', 'in the trial'],
     ['control', 'outside the trial'],
   ] as const
-  for (const { name, outcomes } of fields) {
-    for (const [group, where] of groups) {
-      const users = plan.minUsers - outcomes.errors[group].users
-      if (users > 0)
-        return `Waiting for ${count(users, 'more user')} ${where} to read ${quote(name)}.${uncounted(tally)}`
-    }
-    const { trial, control } = outcomes.errors
-    if (!plan.ignore.includes('errors') && Math.min(mean(trial), mean(control)) > 0.5)
-      return `Most requests that read ${quote(name)} fail in both groups, which could hide any harm.`
+  const { errors } = tally.outcomes
+  for (const [group, where] of groups) {
+    const users = plan.minUsers - errors[group].users
+    if (users > 0)
+      return `Waiting for ${count(users, 'more user')} ${where}.${untried(plan, tally)}${uncounted(tally)}`
   }
+  if (!plan.ignore.includes('errors') && Math.min(mean(errors.trial), mean(errors.control)) > 0.5)
+    return 'Most requests fail in both groups, which could hide any harm.'
   for (const [group, where] of plan.ignore.includes('traffic') ? [] : groups) {
     const requests = Math.min(MIN_REQUESTS, plan.minUsers ** 2) - tally.requests[group]
     if (requests > 0) return `Waiting for ${count(requests, 'more request')} ${where}.`
@@ -138,22 +130,34 @@ function uncounted(tally: Tally): string {
   return tally.denied + tally.anonymous > 0 ? ` ${silence(tally)}` : ''
 }
 
-/** States what the evidence could not exclude, for the field that has the least. */
-function promotion({ ignore }: Plan, { anonymous }: Tally, fields: readonly Field[]): string {
+function untried({ fields }: Plan, { untriedFields }: Tally): string {
+  const field = fields.find((_, i) => untriedFields & (1 << i))
+  if (field === undefined) return ''
+  return ` Some requests could not try \`${field}\`, and are no evidence. Their app lacks the field, AsyncLocalStorage or a current client.`
+}
+
+/** States what was compared, and how much harm so few users could have hidden. */
+function promotion(plan: Plan, tally: Tally): string {
+  const { errors, clientErrors, redirects } = tally.outcomes
+  const signals = SIGNALS.filter((signal) => !plan.ignore.includes(signal))
+  // A comparison leaves out one user of each group, so it needs two.
+  const routes = tally.routes.filter(
+    ({ outcomes: { requests } }) => Math.min(requests.trial.users, requests.control.users) > 1,
+  )
   const bound = ({ trial, control }: Samples) =>
     upperBound(trial) - Math.min(mean(trial), mean(control))
-  const bounds = fields.map(({ name, outcomes: { errors, clientErrors, redirects } }) => {
-    const repaired = Math.max(0, mean(errors.control) - mean(errors.trial))
-    const missed = Math.max(
-      bound(errors),
-      ignore.includes('4xx') ? 0 : bound(clientErrors) - repaired,
-      ignore.includes('redirects') ? 0 : bound(redirects) - repaired,
-    )
-    return { name, users: errors.trial.users, missed }
-  })
-  const [weakest] = bounds.sort((a, b) => b.missed - a.missed)
-  if (!weakest) return 'No sign of harm.'
-  const { name, users, missed } = weakest
-  const untried = anonymous > 0 ? ' Requests without a user ID did not try it.' : ''
-  return `No sign of harm. ${count(users, 'user')} tried ${quote(name)}: harm to ${percent(missed)} could be missed.${untried}`
+  const repaired = Math.max(0, mean(errors.control) - mean(errors.trial))
+  const missed = Math.max(
+    bound(errors),
+    signals.includes('4xx') ? bound(clientErrors) - repaired : 0,
+    signals.includes('redirects') ? bound(redirects) - repaired : 0,
+  )
+  return [
+    `Compared ${errors.trial.users} users in the trial with ${errors.control.users} outside it`,
+    routes.length > 0 ? `, overall and on ${count(routes.length, 'route')}` : '',
+    ` (${signals.join(', ') || 'no signals'}).`,
+    ` Harm to ${percent(missed)} of users, or to a rare route, could be missed.`,
+    tally.anonymous > 0 ? ' Requests without a user ID did not try it.' : '',
+    untried(plan, tally),
+  ].join('')
 }

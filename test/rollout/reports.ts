@@ -24,11 +24,11 @@ export type Group = ReturnType<typeof trial>
 
 /** A request with the outcome `started` never ends. */
 export function fill(tally: Tally, ...groups: readonly Group[]): Tally {
-  for (const { users, from = 0, requests = 1, at = 0, ...fields } of groups) {
+  for (const { users, from = 0, requests = 1, at = 0, ...more } of groups) {
     for (let i = 0; i < users * requests; i++) {
-      const user = (fields.isTrial ? 1e9 : 0) + from + (i % users)
-      const report: Report = { user, outcome: 'ok', fieldsRead: 1, durationMs: 50, ...fields }
-      tally.add({ ...report, outcome: 'started', fieldsRead: 0, rejection: undefined }, at)
+      const user = (more.isTrial ? 1e9 : 0) + from + (i % users)
+      const report: Report = { user, outcome: 'ok', route: '', fields: 1, durationMs: 50, ...more }
+      tally.add({ ...report, outcome: 'started', fields: 0, rejection: undefined }, at)
       if (report.outcome !== 'started') tally.add(report, at)
     }
   }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { MAX_TALLY_BYTES } from '../../src/limits.ts'
+import { MAX_ROLLOUT_ROUTES, MAX_TALLY_BYTES } from '../../src/limits.ts'
 import { Tally } from '../../src/rollout/index.ts'
 import { Prng } from '../harness/prng.ts'
 import { control, fill, tallyOf, trial } from './reports.ts'
@@ -25,15 +25,21 @@ test('each user has the same weight, and contributes their share of bad requests
   })
 })
 
-test('a request counts only for the changed fields that it read', () => {
-  const tally = fill(
-    new Tally(2),
-    trial(3, { fieldsRead: 0b01 }),
-    trial(2, { from: 2, fieldsRead: 0b10 }),
-    trial(7, { from: 10, fieldsRead: 0b100 }),
-  )
-  const users = (field?: number) => tally.outcomes(field).errors.trial.users
-  expect([users(0), users(1), users()]).toEqual([3, 2, 4])
+const usersByRoute = ({ routes }: Tally) =>
+  routes.map(({ name, outcomes }) => [name, outcomes.errors.trial.users])
+
+test('routes beyond the limit count only toward the whole app', () => {
+  const names = Array.from({ length: 100 }, (_, i) => `/${i}`)
+  const tally = tallyOf(...names.map((route, from) => trial(1, { route, from })))
+  expect(usersByRoute(tally)).toEqual(names.slice(0, MAX_ROLLOUT_ROUTES).map((name) => [name, 1]))
+  expect(tally.figures.trial.users).toBe(100)
+})
+
+test("a route's name is cut and made printable, and keeps its table after a restart", () => {
+  const route = `\0\x1b\u202e${'é'.repeat(5000)}`
+  const tally = new Tally(1, tallyOf(trial(2, { route })).encode())
+  fill(tally, trial(1, { route, from: 2 }))
+  expect(usersByRoute(tally)).toEqual([[`   ${'é'.repeat(38)}`, 3]])
 })
 
 test('a user who has been folded into the totals is not counted again', () => {
@@ -48,14 +54,18 @@ test('a full tally still counts new users', () => {
   expect(tally.figures.trial).toEqual({ ...NOBODY, users: 10, errorPpm: 1_000_000 })
 })
 
-test('the users of a rare field are not displaced by those of a common one', () => {
-  const tally = fill(
-    new Tally(16),
-    trial(1, { fieldsRead: 0b10 }),
-    trial(5000, { from: 1 }),
-    trial(1, { fieldsRead: 0b10, outcome: 'error' }),
+test('the users of a rare route are not displaced by those of a common one', () => {
+  const tally = tallyOf(
+    trial(1, { route: '/rare' }),
+    trial(5000, { from: 1, route: '/' }),
+    trial(1, { route: '/rare', outcome: 'error' }),
   )
-  expect(tally.outcomes(1).errors.trial).toEqual({ users: 1, sum: 0.5, squares: 0.25, max: 0.5 })
+  expect(tally.routes[0]?.outcomes.errors.trial).toEqual({
+    users: 1,
+    sum: 0.5,
+    squares: 0.25,
+    max: 0.5,
+  })
 })
 
 test('hostile reports neither grow a tally beyond its limit nor spoil its figures', () => {
@@ -67,7 +77,8 @@ test('hostile reports neither grow a tally beyond its limit nor spoil its figure
       user: random.pick([random.u32(), -1, 0.5, Number.NaN]),
       isTrial: random.chance(0.5),
       outcome: random.pick(['started', 'ok', 'error', 'clientError', 'redirect'] as const),
-      fieldsRead: random.u32(),
+      route: String(random.u32()).repeat(100),
+      fields: random.pick([random.u32(), -1]),
       durationMs: random.pick([-1, 2 ** 32, Number.NaN, Number.POSITIVE_INFINITY]),
       rejection: '\u{1f600}'.repeat(1000),
     }
@@ -80,22 +91,22 @@ test('hostile reports neither grow a tally beyond its limit nor spoil its figure
 })
 
 test('a decoded tally continues like the original', () => {
-  const original = fill(new Tally(3), control(2000, { fieldsRead: 5 }), trial(9))
+  const original = fill(new Tally(3), control(2000, { fields: 7, route: '/' }), trial(9))
   const row = new Uint8Array([0, ...original.encode()])
-  const decoded = Tally.decode(row.subarray(1), 3)
+  const decoded = new Tally(3, row.subarray(1))
   for (const tally of [original, decoded]) fill(tally, control(2500, { outcome: 'error' }))
   expect(Buffer.compare(decoded.encode(), original.encode())).toBe(0)
 })
 
 test.each([
-  ['no bytes', () => new Uint8Array(0), 1],
-  ['a missing byte', (bytes: Uint8Array) => bytes.subarray(1), 1],
-  ['a changed byte', (bytes: Uint8Array) => bytes.with(5000, 0xff), 1],
-  ['another number of fields', (bytes: Uint8Array) => bytes, 0],
-])('%s decode to an empty tally', (_, damage, fields) => {
-  const decoded = Tally.decode(damage(tallyOf(trial(5)).encode()), fields)
+  ['no bytes', () => new Uint8Array(0)],
+  ['a missing byte', (bytes: Uint8Array) => bytes.subarray(1)],
+  ['a changed byte', (bytes: Uint8Array) => bytes.with(5000, 0xff)],
+  ['the counts of 0.3.0', () => new Uint8Array(49_448).fill(1)],
+])('%s decode to an empty tally', (_, damage) => {
+  const decoded = new Tally(1, damage(tallyOf(trial(5)).encode()))
   expect(decoded.isEmpty).toBe(true)
-  expect(Buffer.compare(decoded.encode(), new Tally(fields).encode())).toBe(0)
+  expect(Buffer.compare(decoded.encode(), new Tally(1).encode())).toBe(0)
 })
 
 test('a rejection is cut to 200 bytes, and has no control characters', () => {

@@ -22,7 +22,7 @@ const PLAN: Plan = {
 const TIMEOUT = BAKE + MAX_ROLLOUT_HOLD_MS
 const NO_REPORTS =
   'Waiting for requests. The app must serve them with config.run or the middleware.'
-const BAKING = 'No harm so far. Waiting for the bake time to pass.'
+const BAKING = 'Waiting for the bake time to pass.'
 
 const setting = (stage: number, trialOneIn = 1, controlOneIn = 1) => ({
   stage,
@@ -35,9 +35,9 @@ function verdict(at: Setting, tally: Tally, now: number, plan: Partial<Plan> = {
   return decide({ ...PLAN, ...plan }, { ...at, stepStartedAt: 0 }, tally, now)
 }
 
-/** Returns a tally whose reports span the bake time. The last request reads no changed field. */
+/** Returns a tally whose reports span the bake time. The last request is still running. */
 function baked(groups: readonly Group[], fields = 1): Tally {
-  return fill(new Tally(fields), ...groups, control(1, { at: BAKE, fieldsRead: 0 }))
+  return fill(new Tally(fields), ...groups, control(1, { at: BAKE, outcome: 'started' }))
 }
 
 const final = (groups: readonly Group[], plan: Partial<Plan> = {}) =>
@@ -45,9 +45,13 @@ const final = (groups: readonly Group[], plan: Partial<Plan> = {}) =>
 const wait = (until: number, reason: string) => ({ kind: 'wait', until, reason })
 const abort = (reason: string) => ({ kind: 'abort', reason })
 const step = (setting: Setting) => ({ kind: 'step', setting })
-const promote = (users: number, missed: string, field = 'tax') => ({
+const promote = (
+  users: number,
+  missed: string,
+  signals = 'errors, 4xx, redirects, latency, traffic',
+) => ({
   kind: 'promote',
-  reason: `No sign of harm. ${users} users tried \`${field}\`: harm to ${missed} could be missed.`,
+  reason: `Compared ${users} users in the trial with 25 outside it (${signals}). Harm to ${missed} of users, or to a rare route, could be missed.`,
 })
 const TEN = { requests: 10 }
 const HEALTHY = [trial(25, TEN), control(25, TEN)] as const
@@ -109,7 +113,7 @@ describe('sampling', () => {
     ],
   ] as const)('%s reports are explained, and are no evidence', (outcome, reason) => {
     const tally = new Tally(1)
-    tally.add({ user: 0, isTrial: false, outcome, fieldsRead: 1, durationMs: 0 }, 0)
+    tally.add({ user: 0, isTrial: false, outcome, route: '', fields: 1, durationMs: 0 }, 0)
     expect(verdict(setting(0), tally, BAKE)).toEqual(wait(TIMEOUT, reason))
   })
 })
@@ -163,7 +167,7 @@ describe('harm', () => {
 
   test.each(KINDS)('%s abort, unless they are ignored', (signal, effect, text) => {
     const groups = [trial(25, { ...TEN, ...effect }), control(25, TEN)]
-    expect(final(groups)).toEqual(abort(`Of the requests that read \`tax\`, ${text}`))
+    expect(final(groups)).toEqual(abort(`Of the compared requests, ${text}`))
     expect(final(groups, { ignore: [signal] }).kind).toBe('promote')
   })
 
@@ -177,12 +181,12 @@ describe('harm', () => {
   })
 
   test('a rare route is not diluted by a common one', () => {
-    const rare = { fieldsRead: 0b11 }
+    const rare = { route: '/pay' }
     const common = [trial(200, TEN), control(200, TEN)]
     const groups = [...common, trial(10, { ...rare, outcome: 'clientError' }), control(10, rare)]
-    expect(final(groups, { fields: ['tax', 'card'] })).toEqual(
+    expect(final(groups)).toEqual(
       abort(
-        'Of the requests that read `card`, 100% got a 4xx status in the trial, against 0% in the control group (10 and 10 users).',
+        'Of the requests to `/pay`, 100% got a 4xx status in the trial, against 0% in the control group (10 and 10 users).',
       ),
     )
   })
@@ -202,7 +206,7 @@ describe('harm', () => {
     expect(final([...HEALTHY, failing])).toEqual(
       wait(
         DEADLINE,
-        'Of the requests that read `tax`, 11% failed in the trial, against 0% in the control group (28 and 25 users). It may be chance.',
+        'Of the compared requests, 11% failed in the trial, against 0% in the control group (28 and 25 users). It may be chance.',
       ),
     )
   })
@@ -225,10 +229,7 @@ describe('harm', () => {
   test('a change is not promoted while both groups fail', () => {
     const failing = { ...TEN, outcome: 'error' } as const
     expect(final([trial(25, failing), control(25, failing)])).toEqual(
-      wait(
-        DEADLINE,
-        'Most requests that read `tax` fail in both groups, which could hide any harm.',
-      ),
+      wait(DEADLINE, 'Most requests fail in both groups, which could hide any harm.'),
     )
   })
 
@@ -240,7 +241,8 @@ describe('harm', () => {
     expect(verdict(LAST, early, 5000, { bakeMs: 1000 })).toEqual(
       wait(DEADLINE, `${text} It may be chance.`),
     )
-    expect(final([...groups, control(25, TEN)])).toEqual(abort(text))
+    const late = tallyOf(...groups, control(25, { ...TEN, at: BAKE }))
+    expect(verdict(LAST, late, BAKE)).toEqual(abort(text))
   })
 
   test('fewer requests per user block even the last stage, unless traffic is ignored', () => {
@@ -251,7 +253,9 @@ describe('harm', () => {
         'Users in the trial report fewer requests than the others, so some may be getting killed. This blocks the rollout.',
       ),
     )
-    expect(final(groups, { ignore: ['traffic'] })).toEqual(promote(25, '11%'))
+    expect(final(groups, { ignore: ['traffic'] })).toEqual(
+      promote(25, '11%', 'errors, 4xx, redirects, latency'),
+    )
   })
 
   test("one user's rejection blocks, and a second user's aborts", () => {
@@ -276,18 +280,26 @@ describe('the last stage', () => {
     expect(verdict(LAST, tally, BAKE)).toEqual(wait(2 * BAKE, BAKING))
   })
 
-  test('waits for users of each field in each group', () => {
-    const plan = { fields: ['tax', 'card'] }
-    const card = { fieldsRead: 0b10 }
-    expect([
-      final([...HEALTHY, trial(6, card), control(15, card)], plan),
-      final([...HEALTHY, trial(15, card), control(14, card)], plan),
-      final([...HEALTHY, trial(15, card), control(15, card)], plan),
-    ]).toEqual([
-      wait(DEADLINE, 'Waiting for 9 more users in the trial to read `card`.'),
-      wait(DEADLINE, 'Waiting for 1 more user outside the trial to read `card`.'),
-      promote(15, '18%', 'card'),
+  test('waits for users in each group', () => {
+    expect([final([trial(13), control(15)]), final([trial(15), control(14)])]).toEqual([
+      wait(DEADLINE, 'Waiting for 2 more users in the trial.'),
+      wait(DEADLINE, 'Waiting for 1 more user outside the trial.'),
     ])
+  })
+
+  test('does not wait for a route that is rare, is in one group, or always fails', () => {
+    const broken = { route: '/broken', outcome: 'error' } as const
+    const routes = [trial(3, broken), control(3, broken), trial(9, { route: '/new' })]
+    expect(final([...HEALTHY, ...routes])).toEqual({
+      kind: 'promote',
+      reason: expect.stringContaining('25 outside it, overall and on 1 route ('),
+    })
+  })
+
+  test('does not wait because a few more of its users are always redirected', () => {
+    const loggedOut = { ...TEN, outcome: 'redirect', from: 100 } as const
+    const groups = [trial(18, TEN), trial(7, loggedOut), control(22, TEN), control(3, loggedOut)]
+    expect(final(groups).kind).toBe('promote')
   })
 
   test('waits for enough requests to notice a loss, and fewer if minUsers is low', () => {
@@ -306,10 +318,31 @@ describe('the last stage', () => {
   test('is not promoted after the deadline', () => {
     expect(final(HEALTHY, { deadline: BAKE }).kind).toBe('abort')
   })
+})
 
-  test('shortens a long field name', () => {
-    const name = 'x'.repeat(1000)
-    expect(final(HEALTHY, { fields: [name] })).toEqual(promote(25, '11%', `${'x'.repeat(59)}…`))
+describe('requests that could try only a part of the change', () => {
+  const plan = { fields: ['tax', 'card'] }
+  const whole = { ...TEN, fields: 0b11, from: 1000 }
+  const note =
+    'Some requests could not try `card`, and are no evidence. Their app lacks the field, AsyncLocalStorage or a current client.'
+
+  test('neither cause nor block a promotion', () => {
+    expect([
+      final(HEALTHY, plan),
+      final([...HEALTHY, trial(25, whole), control(25, whole)], plan),
+    ]).toEqual([
+      wait(DEADLINE, `Waiting for 15 more users in the trial. ${note}`),
+      { kind: 'promote', reason: `${promote(25, '11%').reason} ${note}` },
+    ])
+  })
+
+  test('do not hide harm to the others', () => {
+    const others = [trial(10, { ...whole, outcome: 'clientError' }), control(10, whole)]
+    expect(final([trial(500), control(500), ...others], plan).kind).toBe('abort')
+  })
+
+  test('abort the rollout if that part breaks them', () => {
+    expect(final([trial(25, { outcome: 'error' }), control(25)], plan).kind).toBe('abort')
   })
 })
 
@@ -318,7 +351,9 @@ describe('the reason of a promotion', () => {
     const refused = trial(2, { ...TEN, from: 23, outcome: 'clientError' })
     const groups = [trial(23, TEN), refused, control(25, TEN)]
     expect(final(groups)).toEqual(promote(25, '27%'))
-    expect(final(groups, { ignore: ['4xx'] })).toEqual(promote(25, '11%'))
+    expect(final(groups, { ignore: ['4xx'] })).toEqual(
+      promote(25, '11%', 'errors, redirects, latency, traffic'),
+    )
   })
 
   test('says that requests without a user ID are not evidence', () => {
@@ -337,18 +372,19 @@ describe('a change that harms only some', () => {
 
   test.each([
     [2, 15, 'error'],
-    [5, 25, 'clientError'],
+    [6, 25, 'clientError'],
+    [3, 4, 'redirect'],
   ] as const)('is held if %d of %d users always get the outcome %s', (harmed, users, outcome) => {
     const others = trial(users - harmed, { ...TEN, from: harmed })
     const groups = [trial(harmed, { ...TEN, outcome }), others, control(users, TEN)]
-    expect(final(groups)).toMatchObject({ kind: 'wait', until: DEADLINE })
+    expect(final(groups, { minUsers: 2 })).toMatchObject({ kind: 'wait', until: DEADLINE })
   })
 })
 
 test.each([
   [MAX_HELD_REQUESTS - 200, DEADLINE],
   [MAX_HELD_REQUESTS, TIMEOUT],
-])('after %d requests that read nothing, the last stage waits until %d', (requests, until) => {
-  const unread = { requests: requests / 200, fieldsRead: 0 }
-  expect(final([trial(100, unread), control(100, unread)])).toMatchObject({ kind: 'wait', until })
+])('after %d requests that are no evidence, the last stage waits until %d', (requests, until) => {
+  const untried = { requests: requests / 200, fields: 0 }
+  expect(final([trial(100, untried), control(100, untried)])).toMatchObject({ kind: 'wait', until })
 })

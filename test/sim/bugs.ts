@@ -1098,7 +1098,7 @@ export const BUGS: readonly Bug[] = [
   ),
   bugIn(
     'settle',
-    'serve a candidate from a stale copy',
+    'serve trial values from a stale copy',
     300,
     '../packages/client/src/config/reader.ts',
     '!stale && content?.entries === entries',

@@ -1,6 +1,6 @@
 /** One isolate of the application. It calls the cluster by HTTP, from its region. */
 import { env } from 'cloudflare:workers'
-import { type Config, connect } from '../../../packages/client/src/index.ts'
+import { type Config, type ConfigWork, connect } from '../../../packages/client/src/index.ts'
 import { ReportRollout } from '../../../packages/client/src/rpc.ts'
 import { REGION_HEADER } from '../../../packages/server/src/cluster/distances.ts'
 import {
@@ -48,15 +48,20 @@ async function serve({ prefix, change, users }: Batch): Promise<BatchResult['ser
   const user = Math.floor(Math.random() * users)
   const at = Date.now()
   const result = { at, isNew: false, isHarmed: false }
-  await configOf(prefix).run(user, async (settings, { isTrial }) => {
-    const served = CHANGES[change].serve(isTrial, user, { float: Math.random })
-    const read = CHANGES[change].fields.filter((_, bit) => served.fieldsRead & (1 << bit))
-    result.isNew = read.map((field) => settings[field]).includes('new')
+  const { serve } = CHANGES[change]
+  // The route must be known before the group is, so both calls get the same random numbers.
+  const draws: number[] = []
+  const serveIn = (isTrial: boolean, drawn = 0) =>
+    serve(isTrial, user, { float: () => (draws[drawn++] ??= Math.random()) })
+  const work: ConfigWork<Settings, Response> = async ({ mode }, { isTrial }) => {
+    const served = serveIn(isTrial)
+    result.isNew = mode === 'new'
     result.isHarmed = served.isHarmed
     if (served.outcome === 'killed' || served.outcome === 'lost') killing = served.outcome
     await scheduler.wait(served.durationMs)
     return new Response(null, { status: STATUS[served.outcome] })
-  })
+  }
+  await configOf(prefix).run(user, work, { route: serveIn(false).route })
   return result
 }
 

@@ -46,7 +46,6 @@ const CASES: readonly Case[] = [
   { change: 'kills half, after the start report' },
   { change: 'kills half, with the start report', ...HELD },
   { change: 'breaks a route with 1% of requests' },
-  { change: 'a field that nothing reads', ...HELD },
   { change: 'harmless, 0.5% errors', ...SHORT },
   { change: 'harmless, one user always fails', ...SHORT, note: '200 users, bake 10 s', users: 200 },
   {
@@ -131,13 +130,13 @@ type Run = Awaited<ReturnType<typeof measure>>
 
 async function measure({ dir, q, isolates }: Subject, item: Case, prefix: string) {
   const { change, note, options, perSecond = 500, users = 1_000_000 } = item
-  const { fields, isHarmless } = CHANGES[change]
+  const { isHarmless } = CHANGES[change]
   const config = q.config(defineSettings(prefix))
-  await config.set({ common: 'old', rare: 'old' })
+  await config.set({ mode: 'old' })
   const stop = await isolates.startTraffic({ prefix, change, users, count: BATCH }, perSecond)
   await sleep(MARGIN_MS)
   const startedAt = Date.now()
-  await config.rollout(Object.fromEntries(fields.map((field) => [field, 'new'])), options)
+  await config.rollout({ mode: 'new' }, options)
   let mustKill = item.killsLeader
   let rollout = await config.getRollout()
   while (!rollout?.revision) {

@@ -26,7 +26,8 @@ const LOOK_GROWTH = 0.05
 
 export interface Traffic {
   readonly perSecond: number
-  readonly users: number
+  /** With `visits`, each user sends about six requests, ten seconds apart, and never returns. */
+  readonly users: number | 'visits'
   readonly isolates: number
   /** Above 1, some users are more active. With 2, a quarter of them send half of the requests. */
   readonly skew?: number
@@ -114,23 +115,42 @@ class Member {
 }
 
 /** Returns a number in [0, 1) that depends only on its arguments. */
-function hash(user: number, salt: number): number {
+export function hash(user: number, salt: number): number {
   let x = Math.imul(user ^ salt, 0x9e3779b1)
   x = Math.imul(x ^ (x >>> 16), 0x21f0aaad)
   x = Math.imul(x ^ (x >>> 15), 0x735a2d97)
   return ((x ^ (x >>> 15)) >>> 0) / 2 ** 32
 }
 
-export function simulate({ fields, serve }: Change, traffic: Traffic, seed: number): Run {
+/** Yields the time and the user of each request, without end. */
+function* arrivals(traffic: Traffic, random: Prng): Generator<readonly [number, number]> {
+  const { perSecond, users, skew = 1, crawler = 0 } = traffic
+  let now = 0
+  while (users !== 'visits') {
+    now += random.exponential(1000 / perSecond)
+    const draw = skew === 1 ? random.float() : random.float() ** skew
+    yield [now, crawler > 0 && random.chance(crawler) ? 0 : Math.floor(draw * users)]
+  }
+  const visitors: number[] = []
+  for (let nextId = random.int(2 ** 30); ; ) {
+    const [starts, clicks] = [perSecond / 6, visitors.length / 10]
+    now += random.exponential(1000 / (starts + clicks))
+    const isNew = random.float() * (starts + clicks) < starts
+    const i = isNew ? visitors.push(nextId++) - 1 : random.int(visitors.length)
+    yield [now, visitors[i] as number]
+    if (random.chance(1 / 6)) visitors.splice(i, 1)
+  }
+}
+
+export function simulate({ serve }: Change, traffic: Traffic, seed: number): Run {
   const { stages, bakeMs, minUsers, durationMs: deadline } = DEFAULTS
-  const plan = { fields, stages, bakeMs, minUsers, deadline, ignore: [] }
-  const { perSecond, users, isolates, skew = 1, crawler = 0 } = traffic
+  const plan = { fields: ['mode'], stages, bakeMs, minUsers, deadline, ignore: [] }
+  const { isolates } = traffic
   const random = new Prng(BigInt(seed), 'rollout')
   const [groupSalt, sampleSalt, idSalt] = [random.u32(), random.u32(), random.u32()]
   const member = new Member(plan)
   const phases = Float64Array.from({ length: isolates }, () => random.float())
   const pausedUntil = new Float64Array(isolates)
-  const toldAt = new Float64Array(isolates).fill(Infinity)
   /** When each isolate last sampled each of the first users. The others rarely return that soon. */
   const sampledAt = new Map<number, number[]>()
   /** The reports in flight, in the order of their arrival. */
@@ -149,8 +169,6 @@ export function simulate({ fields, serve }: Change, traffic: Traffic, seed: numb
     if (Math.floor(at / 1000) > second) [second, reports] = [Math.floor(at / 1000), 0]
     peakReports = Math.max(peakReports, ++reports)
     if (!member.receive(message)) pausedUntil[isolate] = at + TRIP_MS + PAUSE_MS
-    else if (member.end && at >= member.end.at)
-      toldAt[isolate] = Math.min(toldAt[isolate] ?? 0, at + TRIP_MS)
   }
 
   /** Returns the step in an isolate's copy, which is always kept for its whole lifetime. */
@@ -159,13 +177,11 @@ export function simulate({ fields, serve }: Change, traffic: Traffic, seed: numb
       return member.step
     const age =
       (now + (phases[isolate] ?? 0) * DEFAULT_CACHE_LIFETIME_MS) % DEFAULT_CACHE_LIFETIME_MS
-    if (now - age >= (member.end?.at ?? Infinity) || now >= (toldAt[isolate] ?? 0)) return undefined
+    if (now - age >= (member.end?.at ?? Infinity)) return undefined
     return member.steps.findLast(({ stepStartedAt }) => stepStartedAt <= now - age)
   }
 
-  function request(now: number): void {
-    const draw = skew === 1 ? random.float() : random.float() ** skew
-    const id = crawler > 0 && random.chance(crawler) ? 0 : Math.floor(draw * users)
+  function request(now: number, id: number): void {
     const isolate = random.int(isolates)
     const step = stepOf(isolate, now)
     if (!step) return
@@ -177,26 +193,36 @@ export function simulate({ fields, serve }: Change, traffic: Traffic, seed: numb
       now >= (pausedUntil[isolate] ?? 0) &&
       now - (times?.[USER_BURST - 1] ?? -Infinity) >= 1000 * USER_BURST
     if (!isTrial && !isSampled) return
-    const { outcome, fieldsRead, durationMs, isHarmed } = serve(isTrial, id, random)
+    const { outcome, route, durationMs, isHarmed } = serve(isTrial, id, random)
     if (isHarmed && ++harmed === 1) firstHarmAt = now
     if (!isSampled || outcome === 'lost') return
     if (slot !== undefined) sampledAt.set(slot, [now, ...(times ?? []).slice(0, USER_BURST - 1)])
     const user = hash(id, idSalt) * 2 ** 32
     const at = now + TRIP_MS
-    send({ at, step, isolate, user, isTrial, outcome: 'started', fieldsRead: 0, durationMs: 0 })
+    send({ at, step, isolate, user, isTrial, outcome: 'started', route, fields: 1, durationMs: 0 })
     if (outcome !== 'killed')
-      send({ at: at + durationMs, step, isolate, user, isTrial, outcome, fieldsRead, durationMs })
+      send({
+        at: at + durationMs,
+        step,
+        isolate,
+        user,
+        isTrial,
+        outcome,
+        route,
+        fields: 1,
+        durationMs,
+      })
   }
 
-  for (let now = 0; now < (member.end?.at ?? Infinity) + DEFAULT_CACHE_LIFETIME_MS; ) {
-    now += random.exponential(1000 / perSecond)
+  for (const [now, id] of arrivals(traffic, random)) {
+    if (now >= (member.end?.at ?? Infinity) + DEFAULT_CACHE_LIFETIME_MS) break
     for (;;) {
       const arrivesAt = queue.length > 0 ? (queue[0] as Message).at : Infinity
       if (Math.min(arrivesAt, member.lookAt) > now) break
       if (member.lookAt <= arrivesAt) member.look()
       else deliver(queue.shift() as Message)
     }
-    request(now)
+    request(now, id)
   }
   const { at = 0, isPromoted = false, reason = '' } = member.end ?? {}
   const goneSeconds = (at + DEFAULT_CACHE_LIFETIME_MS - firstHarmAt) / 1000

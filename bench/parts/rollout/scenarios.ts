@@ -1,26 +1,24 @@
 /** The changes that the benchmark rolls out, in the model and in workerd. */
 import { type ConfigSchema, defineConfig } from '../../../packages/client/src/index.ts'
 
-export type Settings = Readonly<Record<'common' | 'rare', string>>
+export type Settings = { readonly mode: string }
 
 export function defineSettings(prefix: string) {
   const text: ConfigSchema<string> = {
     '~standard': { validate: (value) => ({ value: `${value}` }) },
   }
-  return defineConfig(prefix, { fields: { common: text, rare: text }, failClosed: true })
+  return defineConfig(prefix, { fields: { mode: text }, failClosed: true })
 }
 
 /** What happens to a request. A `killed` one reports only its start, and a `lost` one nothing. */
 export interface Served {
   readonly outcome: 'ok' | 'error' | 'clientError' | 'redirect' | 'killed' | 'lost'
-  /** A bit for each of the change's fields. */
-  readonly fieldsRead: number
+  readonly route: string
   readonly durationMs: number
   readonly isHarmed: boolean
 }
 
 export interface Change {
-  readonly fields: readonly (keyof Settings)[]
   readonly isHarmless: boolean
   serve(isTrial: boolean, user: number, random: { float(): number }): Served
 }
@@ -29,19 +27,18 @@ const BACKGROUND_ERRORS = 0.005
 const RARE_ROUTE = 0.01
 
 /** Most requests take 20 to 100 ms, and one in twenty takes a second. */
-function usual(random: { float(): number }, errors = BACKGROUND_ERRORS, fieldsRead = 1): Served {
+function usual(random: { float(): number }, errors = BACKGROUND_ERRORS, route = '/'): Served {
   const speed = random.float()
   const outcome = random.float() < errors ? 'error' : 'ok'
-  return { outcome, fieldsRead, durationMs: speed < 0.05 ? 1000 : 20 + 80 * speed, isHarmed: false }
+  return { outcome, route, durationMs: speed < 0.05 ? 1000 : 20 + 80 * speed, isHarmed: false }
 }
 
 function harmless(serve: Change['serve']): Change {
-  return { fields: ['common'], isHarmless: true, serve }
+  return { isHarmless: true, serve }
 }
 
 function harmful(share: number, effect: Partial<Served>): Change {
   return {
-    fields: ['common'],
     isHarmless: false,
     serve: (isTrial, _, random) =>
       isTrial && random.float() < share
@@ -61,18 +58,12 @@ export const CHANGES = {
   'kills half, after the start report': harmful(0.5, { outcome: 'killed' }),
   'kills half, with the start report': harmful(0.5, { outcome: 'lost' }),
   'breaks a route with 1% of requests': {
-    fields: ['common', 'rare'],
     isHarmless: false,
     serve(isTrial, _, random) {
       if (random.float() >= RARE_ROUTE) return usual(random)
-      const served = usual(random, BACKGROUND_ERRORS, 3)
+      const served = usual(random, BACKGROUND_ERRORS, '/rare')
       return isTrial ? { ...served, outcome: 'error', isHarmed: true } : served
     },
-  },
-  'a field that nothing reads': {
-    fields: ['rare'],
-    isHarmless: false,
-    serve: (_isTrial, _user, random) => usual(random, BACKGROUND_ERRORS, 0),
   },
   'fails 20%, and one visitor always fails': {
     ...failsSome,
@@ -82,6 +73,10 @@ export const CHANGES = {
   'fails 2%': harmful(0.02, { outcome: 'error' }),
   'harmless, 0.5% errors': harmless((_isTrial, _user, random) => usual(random)),
   'harmless, one user always fails': harmless((_, user, random) => usual(random, user ? 0 : 1)),
+  'harmless, a fifth are redirected': harmless((_, user, random) => ({
+    ...usual(random),
+    ...(user % 5 === 0 && { outcome: 'redirect' }),
+  })),
   'repairs an outage': harmless((isTrial, _, random) =>
     usual(random, isTrial ? BACKGROUND_ERRORS : 1),
   ),

@@ -4,9 +4,16 @@ import type { Options } from '../../options.ts'
 import { atMost, type BenchmarkResult, count, number, type Verdict } from '../../report.ts'
 import { quantile } from '../../stats.ts'
 import { type Run, simulate, type Traffic } from './model.ts'
-import { CHANGES, type ChangeName } from './scenarios.ts'
+import { CHANGES as SIMPLE_CHANGES } from './scenarios.ts'
+import { SHOP_CHANGES } from './shop.ts'
 
-const RUNS = 1000
+const CHANGES = { ...SHOP_CHANGES, ...SIMPLE_CHANGES }
+/** `--long` runs ten times as many. */
+const RUNS = 100
+const SHOPS = [0.1, 2, 30].map(
+  (perSecond) =>
+    ({ name: `shop, ${perSecond}/s`, perSecond, users: 'visits', isolates: 5 }) as const,
+)
 const BUSY = { name: '500/s', perSecond: 500, users: 1_000_000, isolates: 100 }
 const QUIET = { name: '0.1/s, 50 users', perSecond: 0.1, users: 50, isolates: 2 }
 const UNEVEN = { ...QUIET, name: '0.1/s, 50 uneven users', skew: 2 }
@@ -16,11 +23,11 @@ const HUGE = { name: '25,000/s', perSecond: 25_000, users: 10_000_000, isolates:
 const CRAWLER = 0.005
 
 interface Row {
-  readonly change: ChangeName
+  readonly change: keyof typeof CHANGES
   readonly traffic: Traffic & { readonly name: string }
   /** The highest acceptable percentage of wrong outcomes. */
   readonly target?: number
-  /** For a slow row. `--long` runs ten times as many. */
+  /** Fewer than RUNS, for a slow row. */
   readonly runs?: number
 }
 
@@ -34,20 +41,24 @@ const MUST_NOT_PASS = [
 ] as const
 
 const ROWS: readonly Row[] = [
+  ...SHOPS.flatMap((traffic): Row[] => [
+    { change: 'harmless', traffic, target: 5 },
+    { change: 'harmless, a fifth are logged out', traffic, target: 5 },
+    { change: 'every page fails', traffic, target: 0 },
+    { change: '429 for three users in five', traffic },
+    { change: '429 for one user in five', traffic },
+    { change: 'fails for one user in five', traffic },
+    { change: 'every checkout fails', traffic },
+    { change: 'search is four times slower', traffic },
+  ]),
   ...[BUSY, QUIET].flatMap((traffic): Row[] => [
     ...MUST_NOT_PASS.map((change) => ({ change, traffic, target: 1 })),
-    // At 500 per second, these are held for a long time, which makes them slow to simulate.
+    // At 500 per second, this is held for a long time, which makes it slow to simulate.
     {
       change: 'kills half, with the start report',
       traffic,
       target: 1,
-      ...(traffic === BUSY && { runs: 100 }),
-    },
-    {
-      change: 'a field that nothing reads',
-      traffic,
-      target: 1,
-      ...(traffic === BUSY && { runs: 100 }),
+      ...(traffic === BUSY && { runs: 10 }),
     },
     { change: 'harmless, 0.5% errors', traffic, target: 2 },
     {
@@ -63,6 +74,7 @@ const ROWS: readonly Row[] = [
     { change: 'fails 2%', traffic },
     { change: 'repairs an outage', traffic, runs: 20 },
   ]),
+  { change: 'harmless, a fifth are redirected', traffic: QUIET },
   { change: 'kills half, with the start report', traffic: UNEVEN },
   { change: 'harmless, 0.5% errors', traffic: UNEVEN },
   { change: 'fails every request', traffic: FEW, runs: 50 },
@@ -78,11 +90,7 @@ export async function simulatedRollouts(
   for (const row of ROWS) {
     const { change, traffic } = row
     const runs: Run[] = []
-    for (
-      let seed = 0;
-      seed < (row.runs === undefined ? RUNS : row.runs * (long ? 10 : 1));
-      seed++
-    ) {
+    for (let seed = 0; seed < (row.runs ?? RUNS) * (long ? 10 : 1); seed++) {
       runs.push(simulate(CHANGES[change], traffic, seed))
       // Let a signal stop the benchmark.
       await setImmediate()
@@ -107,14 +115,16 @@ export async function simulatedRollouts(
         ]),
       },
     ],
-    verdicts: results.flatMap(({ name, harmed, goneSeconds, wrong, target }, i): Verdict[] => [
-      ...(i === 0
+    verdicts: results.flatMap(({ name, harmed, goneSeconds, wrong, target }): Verdict[] => [
+      ...(name === `${BUSY.name}: fails every request`
         ? [
             atMost(`rollout: ${name}: requests harmed, p95`, harmed, 30),
             atMost(`rollout: ${name}: seconds until gone, p95`, goneSeconds, 20),
           ]
         : []),
-      ...(target ? [atMost(`rollout: ${name}: % of wrong outcomes`, wrong, target)] : []),
+      ...(target !== undefined
+        ? [atMost(`rollout: ${name}: % of wrong outcomes`, wrong, target)]
+        : []),
     ]),
     data: results,
     failures: [],

@@ -13,7 +13,8 @@ export interface ConfigVariables<Output> {
 
 /**
  * Returns middleware that runs the later handlers in `config.run`, and sets `c.var.config`. `keyOf`
- * returns the ID of the request's user. A request without one gets the stored values.
+ * returns the ID of the request's user. A request without one gets the stored values. The option
+ * `route` defaults to the pattern that the request matches, such as `GET /products/:id`.
  *
  * ```ts
  * import { withConfig } from '@quorate/client/hono'
@@ -44,6 +45,15 @@ export function withConfig<Input, Output>(
       if (c.error && !('getResponse' in c.error)) trial.fail()
       return c.res
     }
-    await config.run(await keyOf(c), work, options)
+    await config.run(await keyOf(c), work, { ...options, route: options?.route ?? routeOf(c) })
   }
+}
+
+/**
+ * Returns the first matching route that is not a catch-all, or else the last. It does not depend on
+ * which handler responds, because trial values can change that. The visitor supplies none of it.
+ */
+function routeOf({ req: { matchedRoutes } }: Context): string | undefined {
+  const route = matchedRoutes.find(({ path }) => !path.endsWith('*')) ?? matchedRoutes.at(-1)
+  return route && `${route.method} ${route.path}`
 }

@@ -27,6 +27,37 @@ test('a promotion stores the change, and the client sees it at once', async () =
   expect(network.settleCalls).toBe(0)
 })
 
+test.each([
+  ['promoted', 200, 'overall and on 2 routes'],
+  ['aborted', 500, 'Of the requests to `/pay`, 100% failed'],
+])(
+  'a switch and its parameter are %s if their route responds with %d',
+  { tags: 'slow' },
+  async (state, status, text) => {
+    const { config, network } = setUp(APP, { isCached: true })
+    await config.set({ checkout: false })
+    await config.rollout(
+      { checkout: true, rateLimit: 5 },
+      { stages: [50], bakeSeconds: 20, minUsers: 5 },
+    )
+    for (let user = 0; user < 200 && !(await config.getRollout())?.revision; user++) {
+      for (const route of user % 2 ? ['/', '/'] : ['/', '/pay'])
+        await config.run(
+          user,
+          (c) =>
+            new Response(null, route === '/pay' && c.checkout && c.rateLimit ? { status } : {}),
+          { route },
+        )
+      await sleep(1000)
+      network.deployment.cluster.run(1000)
+    }
+    expect(await config.getRollout()).toMatchObject({
+      state,
+      reason: expect.stringContaining(text),
+    })
+  },
+)
+
 test('an abort keeps the stored values, and can be settled', async () => {
   const { config } = setUp(APP)
   const { id } = await config.rollout({ rateLimit: 5 })

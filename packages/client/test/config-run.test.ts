@@ -28,7 +28,7 @@ test('outside a rollout it serves the stored value, and reports nothing', async 
 })
 
 describe('a request sees one configuration', () => {
-  test('get and snapshot return its values, and that counts as a read', async () => {
+  test('get and snapshot return its values, and the request is evidence', async () => {
     const { config, publish, ends } = await setUp()
     publish()
     const work = async () => {
@@ -119,21 +119,25 @@ describe('a request sees one configuration', () => {
       'cannot be loaded',
       (name: string) => (name === 'node:async_hooks' ? expect.unreachable() : undefined),
     ],
-  ])('if AsyncLocalStorage %s, get returns the stored values, unreported', async (_, load) => {
-    const { publish, ends } = await setUp()
-    publish()
-    vi.resetModules()
-    const fresh = await import('../src/index.ts')
-    const spy = vi.spyOn(process, 'getBuiltinModule').mockImplementation(load)
-    onTestFinished(() => spy.mockRestore())
-    const config = fresh.connect({ url: LOCAL_ORIGIN }).config(SHOP)
-    const work = async (_: unknown, { isTrial }: { isTrial: boolean }) => [
-      isTrial,
-      (await config.get()).discount,
-    ]
-    expect(await config.run(CY, work)).toEqual([true, 10])
-    expect(await ends()).toMatchObject([{ fields_read: 0 }])
-  })
+  ])(
+    'if AsyncLocalStorage %s, get returns the stored values, which is no evidence',
+    async (_, load) => {
+      const { publish, ends } = await setUp()
+      publish()
+      vi.resetModules()
+      const fresh = await import('../src/index.ts')
+      const spy = vi.spyOn(process, 'getBuiltinModule').mockImplementation(load)
+      onTestFinished(() => spy.mockRestore())
+      const config = fresh.connect({ url: LOCAL_ORIGIN }).config(SHOP)
+      const work = async (_: unknown, { isTrial }: { isTrial: boolean }) => [
+        isTrial,
+        (await config.get()).discount,
+      ]
+      expect(await config.run(CY, work)).toEqual([true, 10])
+      await config.run(CY, Boolean)
+      expect(await ends()).toMatchObject([{ fields_read: 0 }, { fields_read: 1 }])
+    },
+  )
 })
 
 test.each<[string, ConfigWork<unknown, unknown>, string]>([
@@ -191,6 +195,30 @@ test('the Hono middleware sets the configuration, and classifies the response', 
     [404, 'CLIENT_ERROR'],
   ])
   expect(await (await app.request('/ok')).text()).toBe('30 30')
+})
+
+test("the Hono middleware reports the route's pattern, whichever handler responds", async () => {
+  const { config, publish, ends } = await setUp()
+  publish()
+  const app = new Hono()
+    .use(withConfig(config, () => CY))
+    .use(async (c, next) => (c.req.query('blocked') ? c.text('', 429) : next()))
+    .route('/api', new Hono().post('/orders/:id', respond(200)))
+    .get('/files/*', respond(200))
+    .all('/api/*', respond(404))
+  for (const [method, path] of [
+    ['POST', '/api/orders/1'],
+    ['POST', '/api/orders/2?blocked=1'],
+    ['GET', '/files/a/b'],
+    ['INVENTED', '/secret'],
+  ] as const)
+    await app.request(path, { method })
+  expect((await ends()).map(({ route }) => route)).toEqual([
+    'POST /api/orders/:id',
+    'POST /api/orders/:id',
+    'GET /files/*',
+    'ALL /*',
+  ])
 })
 
 test('rejects invalid arguments with a TypeError', async () => {

@@ -1,4 +1,4 @@
-/** Who gets a rollout's candidate, for how long, and what the reader reports. */
+/** Who gets a rollout's trial values, for how long, and what the reader reports. */
 import { describe, expect, test, vi } from 'vitest'
 import * as z from 'zod'
 import { b64 } from '../../../test/harness/encoding.ts'
@@ -153,14 +153,13 @@ describe('the cache', () => {
     expect(await discount()).toBe(30)
   })
 
-  test('the whole isolate drops a trial once a report finds it ended', async () => {
-    const { client, publish, discount, network, reports } = await setUp()
+  test('keeps the trial values until it has the keys, although a 0.3.0 member says "ended"', async () => {
+    const { publish, discount, network, reports } = await setUp()
     publish()
     network.onReport = async () => Response.json({ ended: true })
-    expect([await discount(), await reports()]).toMatchObject([30, [{ outcome: 'STARTED' }]])
-    const other = client().config(SHOP)
-    expect([await discount(), await other.run(CY, (value) => value.discount)]).toEqual([10, 10])
-    expect(await reports()).toEqual([])
+    await discount()
+    await reports()
+    expect(await discount()).toBe(30)
   })
 
   const change = { field: 'discount', value: b64('30') }
@@ -197,9 +196,17 @@ describe('reports', () => {
       1,
       [
         { ...common, outcome: 'STARTED' },
-        { ...common, outcome: 'OK', fields_read: 1, duration_ms: 6000, rejections: [] },
+        { ...common, outcome: 'OK', route: '', fields_read: 1, duration_ms: 6000, rejections: [] },
       ],
     ])
+  })
+
+  test("a route's name is cut to valid text", async () => {
+    const { config, publish, ends } = await setUp()
+    publish()
+    const route = `/${'😀'.repeat(100_000)}`
+    await config.run(CY, Boolean, { route })
+    expect(await ends()).toMatchObject([{ route: `${route.slice(0, 199)}\ufffd` }])
   })
 
   test('an isolate reports five requests per user in five seconds', async () => {
@@ -239,81 +246,32 @@ describe('reports', () => {
   })
 })
 
-describe('the fields that a request reads', () => {
-  type Read = (value: Readonly<Record<string, unknown>>) => unknown
-  const PLANS = defineConfig('shop/', { entries: z.unknown(), fallback: {} })
-  const COPIES: [string, Read, number][] = [
-    ['nothing', () => {}, 0],
-    ['an unchanged field', ({ other }) => other, 0],
-    ['a changed field', ({ discount }) => discount, 1],
-    ['a deleted field', ({ sale }) => sale, 2],
-    ['an added field', ({ banner }) => banner, 4],
-    ['a spread', (value) => ({ ...value }), 7],
-    ['its JSON', JSON.stringify, 7],
-    ['its entries', Object.entries, 7],
-    ['a clone', structuredClone, 7],
-  ]
-  const fields = { ...FIELDS, sale: z.boolean().optional(), other: z.int().optional() }
-
-  describe.each([
-    ['fields', defineConfig('shop/', { fields, fallback: {} })],
-    ['a record', PLANS],
-  ])('of %s', (_, definition) => {
-    test.each(COPIES)(
-      '%s counts, and in the control group the field that it lacks',
-      async (_, read, bits) => {
-        const { q, publish, ends } = await setUp()
-        await q.put('shop/sale', 'true')
-        await q.put('shop/other', '1')
-        publish({ discount: 30, sale: undefined, banner: 'Hi' })
-        const config = q.config(definition as typeof PLANS)
-        const results = [
-          await config.run(CY, (v) => read(v)),
-          await config.run(BOB, (v) => read(v)),
-        ]
-        expect(results).toEqual([
-          read({ discount: 30, other: 1, banner: 'Hi' }),
-          read(await config.get()),
-        ])
-        expect((await ends()).map(({ fields_read }) => fields_read)).toEqual([bits, bits | 4])
-      },
+describe('the values', () => {
+  test.each([
+    ['fields', SHOP],
+    ['a record', defineConfig('shop/', { entries: z.unknown(), fallback: {} })],
+  ])('of %s are one plain frozen object for each group', async (_, definition) => {
+    const { q, publish, ends } = await setUp()
+    await q.put('shop/banner', '"Hi"')
+    publish({ discount: 30, sale: false, banner: undefined })
+    const config = q.config(definition as typeof SHOP)
+    const valuesOf = (user: string) => config.run(user, (values) => values)
+    const values = await valuesOf(CY)
+    expect(Object.getOwnPropertyDescriptors(values)).toEqual(
+      Object.getOwnPropertyDescriptors(Object.freeze({ discount: 30, sale: false })),
     )
+    expect(Object.getPrototypeOf(values)).toBe(Object.prototype)
+    expect(await valuesOf(CY)).toBe(values)
+    expect(await valuesOf(BOB)).toBe(await config.get())
+    expect((await ends()).map(({ fields_read }) => fields_read)).toEqual([7, 7, 7])
   })
 
-  const inspect: Read = (value) => [
-    ...[Object.isFrozen(value), 'banner' in value, Object.hasOwn(value, 'banner')],
-    ...[Object.keys(value), String(value)],
-  ]
-
-  test.each([SHOP, PLANS])('the control group gets a plain object (%#)', async (definition) => {
-    const { q, publish } = await setUp()
-    publish({ banner: 'Hi' })
-    const config = q.config(definition as typeof PLANS)
-    expect(await config.run(BOB, inspect)).toEqual(inspect(await config.get()))
-    expect(await config.run(BOB, (v) => Object.getPrototypeOf(v) === Object.prototype)).toBe(true)
-  })
-
-  test('an entry that the trial deletes is absent', async () => {
-    const { q, publish } = await setUp()
-    const before = inspect(await q.config(PLANS).get())
-    await q.put('shop/banner', '1')
-    publish({ banner: undefined })
-    expect(await q.config(PLANS).run(CY, inspect)).toEqual(before)
-  })
-
-  test('separate reads of all present fields are not a copy', async () => {
-    const { config, publish, ends } = await setUp()
-    publish({ banner: undefined })
-    await config.run(CY, async (value) => [await value.discount, value.sale])
-    expect(await ends()).toMatchObject([{ fields_read: 0 }])
-  })
-
-  test('a field that the definition lacks is neither served nor read', async () => {
+  test('a field that the definition lacks is not served, and both groups report that', async () => {
     const { config, publish, ends } = await setUp()
     publish({ unknown: 1, discount: 30 })
-    const read: Read = (value) => [value.unknown, { ...value }]
-    expect(await config.run(CY, read)).toEqual([undefined, { discount: 30, sale: true }])
-    expect(await ends()).toMatchObject([{ outcome: 'OK', fields_read: 2 }])
+    expect(await config.run(CY, (values) => values)).toEqual({ discount: 30, sale: true })
+    await config.run(BOB, Boolean)
+    expect((await ends()).map(({ fields_read }) => fields_read)).toEqual([2, 2])
   })
 })
 
@@ -328,7 +286,7 @@ describe('rejections', () => {
     expect(await config.run(CY, work)).toBe(false)
     const rejections = [{ field: 'discount', reason: 'Too big: expected number to be <=50' }]
     expect(await ends()).toMatchObject([
-      { trial: true, outcome: 'ERROR', fields_read: 2, rejections },
+      { trial: true, outcome: 'ERROR', fields_read: 3, rejections },
     ])
     expect(await config.run(CY, (value) => ({ ...value }))).toEqual({ discount: 10, sale: true })
   })

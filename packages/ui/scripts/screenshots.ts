@@ -164,7 +164,7 @@ async function captureRollout(page: Page, url: string): Promise<void> {
   await report(q, 'shop/', { trial: false, users: 38, ms: 84 })
   await report(q, 'shop/', { trial: true, users: 41, ms: 84 })
   await page.reload()
-  await page.getByText('No harm so far').waitFor()
+  await page.getByText('Waiting for the bake time').waitFor()
   await capture(page, 'rollout')
   await button('Promote…').click()
   await capture(page, 'promote')

@@ -75,7 +75,9 @@ export class Rejections {
     return this.#loaded
   }
 
+  /** An absent field has no value to reject, and no write would ever clear a made-up name. */
   #isCurrent({ prefix, field, modRevision }: Stored): boolean {
+    if (modRevision === 0) return false
     return this.#engine.store.modRevision(keyOf(bytesOfHex(prefix), field)) === modRevision
   }
 }

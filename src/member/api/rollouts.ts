@@ -135,12 +135,12 @@ export class RolloutCalls {
     const { access, store, rollouts, rolloutDriver } = this.#engine
     if (body.length > MAX_ROLLOUT_BYTES) throw Errors.requestTooLarge()
     const request = decode('ReportRolloutRequest', body)
-    const { prefix, trial: isTrial } = request
+    const { prefix, route, trial: isTrial } = request
     requirePrefix(prefix)
     const id = Number(request.id)
     const rollout = rollouts.find(prefix, id)
     const report = {
-      ...{ user: request.user % 2 ** 32, isTrial, fieldsRead: request.fieldsRead % 2 ** 32 },
+      ...{ user: request.user % 2 ** 32, isTrial, route, fields: request.fieldsRead % 2 ** 32 },
       durationMs: Math.min(request.durationMs, 2 ** 31),
     }
     const principal = access.identify(call) ?? ANONYMOUS_PRINCIPAL
@@ -171,8 +171,7 @@ export class RolloutCalls {
       if (!rolloutDriver.add(rollout, { ...report, outcome, rejection }))
         throw Errors.tooManyRequests()
     }
-    const ended = id > 0 && id <= store.appliedIndex && rollout === undefined
-    return encode('ReportRolloutResponse', { ended })
+    return encode('ReportRolloutResponse', {})
   }
 
   /** Returns the caller. Throws unless it may read some key under the prefix. */

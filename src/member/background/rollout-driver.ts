@@ -174,7 +174,7 @@ export class RolloutDriver {
     const row = loadRolloutRow(this.#ports.sql, 'tally', id)
     if (row === null || new DataView(row.buffer, row.byteOffset).getUint32(0) !== number)
       return new Tally(keys.length)
-    const tally = Tally.decode(row.subarray(4), keys.length)
+    const tally = new Tally(keys.length, row.subarray(4))
     if (step.memory.tryResize(MAX_TALLY_BYTES)) step.tally = tally
     return tally
   }

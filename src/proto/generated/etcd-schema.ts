@@ -245,9 +245,9 @@ export interface Messages {
     readonly fieldsRead: number
     readonly durationMs: number
     readonly rejections: readonly Messages['Rejection'][]
+    readonly route: string
   }
   ReportRolloutResponse: {
-    readonly ended: boolean
   }
   Rejection: {
     readonly field: string
@@ -958,9 +958,9 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'fields_read', number: 7, type: 'uint32' },
     { name: 'duration_ms', number: 8, type: 'uint32' },
     { name: 'rejections', number: 9, type: 'Rejection', repeated: true },
+    { name: 'route', number: 10, type: 'string' },
   ],
   ReportRolloutResponse: [
-    { name: 'ended', number: 1, type: 'bool' },
   ],
   Rejection: [
     { name: 'field', number: 1, type: 'string' },

@@ -6,7 +6,12 @@
  * change is never stored, and members agree on the rollouts at each applied index. Once the faults
  * have ended, a good change is promoted and a bad one is aborted.
  */
-import type { Config, ConfigPatch, ConfigSchema } from '../../../packages/client/src/index.ts'
+import type {
+  Config,
+  ConfigPatch,
+  ConfigSchema,
+  ConfigWork,
+} from '../../../packages/client/src/index.ts'
 import { SetCacheLifetime } from '../../../packages/client/src/rpc.ts'
 import { regionPoint } from '../../../src/worker/routing/proximity.ts'
 import { type FaultCounts, violated } from '../../harness/faults.ts'
@@ -166,14 +171,16 @@ class Rollouts {
   private serve(config: Config<Values>): void {
     const request = async (): Promise<void> => {
       const { gone, ended } = this
-      await config.run(this.prng.int(2 ** 30), ({ a = '', b = '', absent }, trial) => {
+      const user = this.prng.int(2 ** 30)
+      const work: ConfigWork<Values, void> = ({ a = '', b = '', absent }, trial) => {
         if (a !== b || absent !== undefined) violated(`a request got both ${a} and ${b}`)
         if (gone.has(a) || (trial.isTrial && ended.has(a)))
           violated(`a request got ${a} after its end had settled`)
         if (a.startsWith('bad') && !trial.isTrial) violated(`${a} was promoted`)
         if (a.startsWith('bad')) trial.fail()
         if (trial.isTrial) this.world.faults.hit('request in a trial')
-      })
+      }
+      await config.run(user, work, { route: `/${user % 2}` })
     }
     this.time.spawn(async () => {
       for (;;) {

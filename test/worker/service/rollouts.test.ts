@@ -57,7 +57,7 @@ function clientOf(d: Deployment, token?: string, base = '') {
       return Object.fromEntries(pairs)
     },
     history: async () => (await ok('history', SHOP)).revisions as Json[],
-    /** Each second, two users of each group read the field, until `isDone` or the rollout's end. */
+    /** Each second, two users of each group send a request, until `isDone` or the rollout's end. */
     async serve(outcome: string, isDone: (trial: Json) => boolean = () => false): Promise<void> {
       for (let second = 0; second < 300; second++) {
         const current = await trial()
@@ -580,7 +580,7 @@ describe('with users', { tags: 'slow' }, () => {
     const report = { prefix, id, step: 1, outcome: 'OK', fields_read: 1 }
     expect(await reader.reason('rollout/observe', { ...report, user: 1 })).toBe('permissionDenied')
     await root.ok('rollout/observe', { ...report, user: 2, step: 2 })
-    expect(await root.ok('rollout/observe', { ...report, user: 3, id: 2 })).toEqual({ ended: true })
+    expect(await root.ok('rollout/observe', { ...report, user: 3, id: 2 })).toEqual({})
     expect(await root.ok('rollout/observe', { ...report, user: 4, id: 999 })).toEqual({})
     await root.ok('rollout/observe', { ...report, user: 5 })
     expect((await root.rollout()).control).toMatchObject({ users: 1 })
@@ -602,8 +602,13 @@ describe('with users', { tags: 'slow' }, () => {
     const rejection = { field: 'sale', mod_revision, reason: 'not a boolean' }
     const outdated = { ...rejection, mod_revision: '1', reason: 'outdated' }
     await root.ok('rollout/observe', { prefix, rejections: [outdated, rejection] })
-    for (let i = 0; i <= MAX_REJECTIONS; i++)
-      await ann.ok('rollout/observe', { prefix: key('ann/'), rejections: [{ field: `f${i}` }] })
+    await ann.ok('rollout/observe', { prefix, rejections: [{ field: 'absent' }] })
+    expect((await root.ok('rollout/get', { prefix })).rejections).toEqual([rejection])
+    for (let i = 0; i <= MAX_REJECTIONS; i++) {
+      const stored = await ann.ok('kv/put', { key: key(`ann/f${i}`) })
+      const rejections = [{ field: `f${i}`, mod_revision: revisionOf(stored) }]
+      await ann.ok('rollout/observe', { prefix: key('ann/'), rejections })
+    }
     d.cluster.m1.restart()
     const rejections = async (at = prefix) =>
       (await root.ok('rollout/get', { prefix: at })).rejections

@@ -19,10 +19,10 @@ type Define = (name: string, description: string, ...examples: string[]) => Comm
 
 const FILE = "JSON or YAML file, or - for stdin (default: the definition's values file)"
 
-const ROLLOUT = `With --rollout, the cluster tries the change on a growing share of users, and stores
-it only if it does no harm. The app must serve requests with config.run. The command follows the
-rollout, and exits with 0 once a promotion has settled, or with 6 after an abort. Ctrl+C only stops
-following it.`
+const ROLLOUT = `With --rollout (experimental), the cluster tries the change on a growing share of
+users, and undoes it if it breaks most of their requests. The app must serve requests with
+config.run. The command follows the rollout, and exits with 0 once a promotion has settled, or with
+6 after an abort. Ctrl+C only stops following it.`
 
 export function register(program: Command): void {
   const config = program

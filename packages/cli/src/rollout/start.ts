@@ -50,7 +50,7 @@ export function addRolloutOptions(command: Command): Command {
     jsonOption(),
   ]
   command.optionsGroup('Rollout options:')
-  command.option('--rollout', 'try the change on some users first, and undo it if it harms them')
+  command.option('--rollout', 'try the change on some users first (experimental)')
   for (const each of options) command.addOption(each)
   // Without this check, a forgotten --rollout would apply the change to all users at once.
   return command.hook('preAction', () => {

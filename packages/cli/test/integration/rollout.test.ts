@@ -181,10 +181,13 @@ async function counted() {
 async function startCounting(context: TestContext): Promise<void> {
   const flags = '--min-users 1000 --ignore errors,latency,traffic --detach'
   context.expect(await (await rollOut(context, 'counted', 'new', flags)).exited).toBe(0)
-  const percent = () => get('counted/?idle&user=idle').then(() => rolloutOf('counted'))
+  const percent = () => get('counted/?user=idle').then(() => rolloutOf('counted'))
   await context.expect.poll(percent, POLL).toMatchObject({ percent: 50 })
   // Wait until the long-lived isolate has this stage.
   await q.put('shop/counted/nested/key', '', { settle: true })
+  // The last request may be counted in this stage. Make sure that its user is.
+  const users = () => get('counted/?user=idle').then(counted)
+  await context.expect.poll(users, POLL).toMatchObject({ users: 1 })
 }
 
 async function checkCounts([, query, failed]: (typeof REQUESTS)[number], context: TestContext) {

@@ -1,6 +1,6 @@
 /**
  * A Hono app that serves `/<name>/` with the configuration of that name. With `?once`, a new isolate
- * serves the request, and no other. `?mode` overrides the field, and `?idle` does not read it.
+ * serves the request, and no other. `?mode` overrides the field.
  */
 import { env } from 'cloudflare:workers'
 import { Hono } from 'hono'
@@ -31,7 +31,6 @@ for (const name of ['breaking', 'harmless', 'counted']) {
   )
   const middleware = withConfig(config, (c) => c.req.query('user'), { failAfter: 1500 })
   app.get(`/${name}/`, middleware, async (c) => {
-    if (c.req.query('idle') !== undefined) return c.json({})
     const stored = c.var.config.mode
     const mode = stored === 'fallback' ? stored : (c.req.query('mode') ?? stored)
     started.push(c.req.query('user'))

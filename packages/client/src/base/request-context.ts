@@ -36,6 +36,9 @@ export function openContexts(): readonly RequestContext[] {
   return storage?.getStore()?.filter(({ isOpen }) => isOpen) ?? []
 }
 
+/** Whether `runInContext` has found that the runtime has no AsyncLocalStorage. */
+export const lacksContexts = (): boolean => storage === null
+
 export function runInContext<T>(context: RequestContext, work: () => T): T {
   if (storage === undefined) storage = createStorage()
   return storage ? storage.run([context, ...openContexts()], work) : work()

@@ -26,6 +26,7 @@ import type { CommitOptions } from '../kv/transaction.ts'
 import type { CallOptions } from '../transport/caller.ts'
 import { DEFINITION } from './definition.ts'
 import { ConfigReader } from './reader.ts'
+import { countStoredRead } from './trial.ts'
 import type {
   ConfigPatch,
   ConfigRollbackResult,
@@ -94,7 +95,7 @@ const RUN_PARAMETERS = {
     (value) => value === null || /string|number|bigint|undefined/.test(typeof value),
   ),
   work: FUNCTION,
-  options: settings({ ...CALL, failAfter: DURATION }),
+  options: settings({ ...CALL, failAfter: DURATION, route: STRING }),
 }
 
 /**
@@ -145,13 +146,13 @@ export class Config<Input, Output = Input> {
    */
   async snapshot(options?: CallOptions): Promise<ConfigSnapshot<Output>> {
     check('snapshot', arguments, { options: CALL_OPTIONS })
+    countStoredRead(this.#target.definition)
     return this.#reader().read(options ?? {})
   }
 
   /**
    * Calls `work` with the configuration, and returns its result. During a guarded rollout, the keys
-   * in the trial get the candidate, and their outcomes decide whether it is promoted. A request
-   * counts only for the changed fields that it reads.
+   * in the trial get the trial values, and their outcomes decide whether those are promoted.
    *
    * Work fails if it throws, hangs, or calls `trial.fail()`. A `Response`, or a redirect or HTTP
    * error that a framework throws, counts by its status.
@@ -198,7 +199,7 @@ export class Config<Input, Output = Input> {
   /**
    * Starts a guarded rollout of `patch`, which it validates like `set`, and returns the rollout's
    * ID. The cluster gives the change to more and more users of `run`, and then promotes or aborts
-   * it. Rejects with reason `rolloutRunning` if the configuration already has a rollout.
+   * it. Rejects with reason `rolloutRunning` if the configuration already has one. Experimental.
    *
    * ```ts
    * const { id } = await config.rollout({ rateLimit: 50 }, { message: 'Try a lower limit' })
@@ -228,7 +229,7 @@ export class Config<Input, Output = Input> {
 
   /**
    * Ends a rollout and keeps the stored values. With `settle`, no request that starts afterward
-   * gets the candidate. Rejects with reason `rolloutNotRunning` if the rollout has already ended.
+   * gets the trial values. Rejects with reason `rolloutNotRunning` if the rollout has ended.
    *
    * ```ts
    * const { id } = await config.rollout({ rateLimit: 50 })

@@ -75,14 +75,14 @@ export class ConfigReader<Output> {
   async run<T>(
     key: ConfigRunKey,
     work: ConfigWork<Output, T>,
-    { failAfter = FAIL_AFTER_MS, ...options }: ConfigRunOptions,
+    { failAfter = FAIL_AFTER_MS, route = '', ...options }: ConfigRunOptions,
   ): Promise<T> {
     const user = String(key ?? '')
     const found = await this.#read(options, user)
     if (found instanceof Run) return found.join(work)
     const { snapshot, cluster, fresh } = found
     const assignment = fresh?.trial
-      ? await this.#trials.assign(snapshot, fresh, user, failAfter)
+      ? await this.#trials.assign(snapshot, fresh, user, failAfter, route)
       : { snapshot, isTrial: false }
     return new Run({ target: this.#target, cluster, user, failAfter }, assignment).start(work)
   }

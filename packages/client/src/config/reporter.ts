@@ -22,7 +22,7 @@ const USER_BURST = 5
 /** Both reports of a request must fit into the 30 seconds that `waitUntil` allows. */
 const TIMEOUT_MS = 9000
 const MAX_REJECTIONS = 16
-const MAX_REASON_CHARS = 200
+const MAX_TEXT_CHARS = 200
 const MAX_REMEMBERED = 1000
 
 export type Report = Omit<Input<ReportRolloutRequest>, 'prefix'>
@@ -46,7 +46,6 @@ class Recent {
   }
 }
 
-const endedRollouts = /* @__PURE__ */ new Recent()
 const failedReports = /* @__PURE__ */ new Recent()
 const sampledUsers = /* @__PURE__ */ new Recent()
 const rejectedValues = /* @__PURE__ */ new Recent()
@@ -59,11 +58,6 @@ export class Reporter {
   constructor(target: ConfigTarget, cluster: bigint) {
     this.#target = target
     this.#cluster = cluster
-  }
-
-  /** Whether the response to any report of this isolate has said that the rollout has ended. */
-  hasEnded(id: bigint): boolean {
-    return endedRollouts.has(this.#keyOf(id))
   }
 
   /** Returns whether to report a request of a user who is in the sample. */
@@ -84,6 +78,7 @@ export class Reporter {
   reject(rejected: readonly Rejection[]): void {
     const prefix = toText(this.#target.space.key(''))
     const rejections = rejected
+      .filter(({ mod_revision }) => mod_revision > 0n)
       .slice(0, MAX_REJECTIONS)
       .filter(({ field, mod_revision }) =>
         rejectedValues.add(this.#keyOf(mod_revision, prefix + field)),
@@ -91,7 +86,7 @@ export class Reporter {
     if (rejections.length > 0) void this.send({ rejections })
   }
 
-  /** Resolves to whether a running rollout has received the report. It never rejects. */
+  /** Resolves to whether the cluster has received the report. It never rejects. */
   send(report: Report): Promise<boolean> {
     const { caller, space } = this.#target
     const key = this.#keyOf(report.id ?? 0n)
@@ -99,10 +94,7 @@ export class Reporter {
     const sending = caller
       .call(ReportRollout, request, { timeout: TIMEOUT_MS, isRefresh: true })
       .then(
-        ({ ended }) => {
-          if (ended) endedRollouts.add(key)
-          return !ended
-        },
+        () => true,
         () => {
           failedReports.add(key, PAUSE_MS)
           return false
@@ -117,8 +109,12 @@ export class Reporter {
   }
 }
 
-/** Describes the first issue for a report. Encoding replaces half of a surrogate pair. */
+/** Describes the first issue for a report. */
 export function reasonOf([{ path = [], message = '' } = {}]: readonly Partial<ConfigIssue>[]) {
-  const text = path.length > 1 ? `${path.slice(1).join('.')}: ${message}` : String(message)
-  return toText(toBytes(text.slice(0, MAX_REASON_CHARS)))
+  return shorten(path.length > 1 ? `${path.slice(1).join('.')}: ${message}` : String(message))
+}
+
+/** Cuts a text for a report. Encoding replaces half of a surrogate pair, which is invalid. */
+export function shorten(text: string): string {
+  return toText(toBytes(text.slice(0, MAX_TEXT_CHARS)))
 }

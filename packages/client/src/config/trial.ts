@@ -1,11 +1,11 @@
-/** Serves the candidate of a rollout to some users, and reports a sample of their requests. */
+/** Serves a rollout's trial values to some users, and reports a sample of their requests. */
 import { waitUntil } from '#wait-until'
+import { lacksContexts } from '../base/request-context.ts'
 import { after, pause, stopwatch } from '../base/time.ts'
 import type { Content } from '../cache/snapshot.ts'
 import type { Outcome, Trial } from '../generated/messages.ts'
 import { schemaOf, validateField } from './definition.ts'
-import { type Report, Reporter, reasonOf } from './reporter.ts'
-import { trackReads } from './track-reads.ts'
+import { type Report, Reporter, reasonOf, shorten } from './reporter.ts'
 import type { ConfigDefinition, ConfigSnapshot, Frozen } from './types.ts'
 import { objectOf } from './values.ts'
 import type { ConfigTarget } from './writer.ts'
@@ -23,9 +23,19 @@ export interface Assignment<Output> {
   readonly end?: (outcome: Outcome) => void
 }
 
+/**
+ * Without AsyncLocalStorage, `get` returns the stored values even inside `run`. This counts such
+ * calls, because a request that may have made one has not tried the change.
+ */
+const storedReads = /* @__PURE__ */ new WeakMap<ConfigDefinition, number>()
+
+export function countStoredRead(definition: ConfigDefinition): void {
+  if (lacksContexts()) storedReads.set(definition, (storedReads.get(definition) ?? 0) + 1)
+}
+
 export class Trials {
   readonly #target: ConfigTarget
-  #candidate: Candidate | undefined
+  #values: TrialValues | undefined
 
   constructor(target: ConfigTarget) {
     this.#target = target
@@ -37,50 +47,40 @@ export class Trials {
     { cluster, trial }: Content,
     user: string,
     failAfter: number,
+    route: string,
   ): Promise<Assignment<Output>> {
     const unchanged = { snapshot: stored, isTrial: false }
     if (!trial || !isValid(trial)) return unchanged
     const reporter = new Reporter(this.#target, cluster)
     const { id, step } = trial
-    if (reporter.hasEnded(id)) return unchanged
     if (user === '') {
       if (Math.random() * trial.control_one_in < 1) reporter.reportAnonymous(id, step)
       return unchanged
     }
 
     const { definition } = this.#target
-    if (this.#candidate?.name !== `${cluster}/${id}`)
-      this.#candidate = new Candidate(`${cluster}/${id}`, definition, trial)
-    const candidate = this.#candidate
+    if (this.#values?.name !== `${cluster}/${id}`)
+      this.#values = new TrialValues(`${cluster}/${id}`, definition, trial)
+    const values = this.#values
     const hashFor = (purpose: string) => hash(`${purpose}/${id}/${user}`)
     const isAssigned = (100 * hashFor('group')) / 2 ** 32 < trial.percent
-    // A candidate that this app has not accepted must not pass, but need not harm the request.
-    const rejections = isAssigned ? candidate.rejections : []
+    // If the app rejects a trial value, the request gets the stored ones but is reported as failed.
+    const rejections = isAssigned ? values.rejections : []
     const isTrial = isAssigned && rejections.length === 0
-    const snapshot = isTrial ? candidate.applyTo(stored) : stored
+    const snapshot = isTrial ? values.applyTo(stored) : stored
     const oneIn = isAssigned ? trial.trial_one_in : trial.control_one_in
     const report = { id, step, user: hashFor('user'), trial: isAssigned }
     if (hashFor('sample') * oneIn >= 2 ** 32 || !reporter.admit(id, report.user))
       return { snapshot, isTrial }
 
-    const bits = new Map(candidate.bits)
-    let fields_read = rejections.reduce((all, { field }) => all | (bits.get(field) ?? 0), 0)
-    // An app can tell if an absent field is watched. Only the trial may take that risk, because
-    // nothing would abort a rollout that broke the control group.
-    for (const [field, bit] of isTrial ? [] : bits) {
-      if (Object.hasOwn(snapshot.value as object, field)) continue
-      bits.delete(field)
-      fields_read |= bit
-    }
-    const value = trackReads(snapshot.value as never, bits, !!definition.entries, (read) => {
-      fields_read |= read
-    })
+    const readsBefore = storedReads.get(definition)
     const end = await observe(reporter, report, failAfter, (outcome) => ({
       outcome: rejections.length > 0 ? 'ERROR' : outcome,
-      fields_read,
+      route: shorten(route),
+      fields_read: storedReads.get(definition) === readsBefore ? values.knownFields : 0,
       rejections,
     }))
-    return { snapshot: { ...snapshot, value: value as Frozen<Output> }, isTrial, end }
+    return { snapshot, isTrial, end }
   }
 }
 
@@ -113,10 +113,10 @@ async function observe(
 }
 
 /** The changes of one rollout, as far as this app's definition has their fields. */
-class Candidate {
+class TrialValues {
   readonly name: string
-  /** Each field's bit in a report. */
-  readonly bits = new Map<string, number>()
+  /** Bit n is set if the definition has the field of change n. */
+  readonly knownFields: number = 0
   /** What the app's validators reject. */
   readonly rejections: { field: string; reason: string }[] = []
   readonly #changes = new Map<string, unknown>()
@@ -128,7 +128,7 @@ class Candidate {
     for (const [i, { field, value }] of changes.entries()) {
       if (!schemaOf(definition, field)) continue
       const json = value.length > 0 ? value : undefined
-      this.bits.set(field, 1 << i)
+      this.knownFields |= 1 << i
       const result = validateField(definition, field, json)
       if (result.issues) this.rejections.push({ field, reason: reasonOf(result.issues) })
       else this.#changes.set(field, result.value)
@@ -141,7 +141,7 @@ class Candidate {
     const value =
       this.#values.get(base) ?? objectOf(new Map([...Object.entries(base), ...this.#changes]))
     this.#values.set(base, value)
-    const invalid = stored.invalid.filter(({ field }) => !this.bits.has(field))
+    const invalid = stored.invalid.filter(({ field }) => !this.#changes.has(field))
     return { ...stored, value: value as Frozen<Output>, invalid }
   }
 }

@@ -134,7 +134,7 @@ export type ConfigRunKey = string | number | bigint | null | undefined
 
 /** The part that one request has in a guarded rollout. */
 export interface ConfigTrial {
-  /** True if the request has received the candidate. Always false outside a rollout. */
+  /** True if the request has received the trial values. Always false outside a rollout. */
   readonly isTrial: boolean
   /** Counts the request as failed, whatever it returns. Call it before the work has finished. */
   fail(): void
@@ -150,6 +150,11 @@ export interface ConfigRunOptions extends CallOptions {
    * current values. The work itself is not interrupted. Defaults to 10,000.
    */
   readonly failAfter?: number | undefined
+  /**
+   * Names the kind of request, such as `POST /orders/:id`. A rollout compares up to 16 routes
+   * separately, so that busy ones do not hide a broken one. Pass a pattern, not the URL's path.
+   */
+  readonly route?: string | undefined
 }
 
 /** Options for `config.set`. */
@@ -172,7 +177,7 @@ export interface ConfigRolloutOptions extends CallOptions {
   readonly bakeSeconds?: number | undefined
   /** The time after which the cluster aborts a rollout that is still running. Defaults to a day. */
   readonly deadlineSeconds?: number | undefined
-  /** How many users of each group must read each changed field: at least 2. Defaults to 15. */
+  /** How many users of each group a promotion needs: at least 2. Defaults to 15. */
   readonly minUsers?: number | undefined
   /** The signals that the change is meant to move, and that therefore do not count as harm. */
   readonly ignore?: readonly ('errors' | '4xx' | 'redirects' | 'latency' | 'traffic')[] | undefined

@@ -552,6 +552,7 @@ export interface ReportRolloutRequest {
   readonly fields_read: number
   readonly duration_ms: number
   readonly rejections: readonly Rejection[]
+  readonly route: string
 }
 export const ReportRolloutRequest: Message<ReportRolloutRequest> = {
   prefix: [1, 'bytes'],
@@ -563,14 +564,11 @@ export const ReportRolloutRequest: Message<ReportRolloutRequest> = {
   fields_read: [7, 'uint32'],
   duration_ms: [8, 'uint32'],
   rejections: [9, () => Rejection, 'list'],
+  route: [10, 'string'],
 }
 
-export interface ReportRolloutResponse {
-  readonly ended: boolean
-}
-export const ReportRolloutResponse: Message<ReportRolloutResponse> = {
-  ended: [1, 'bool'],
-}
+export type ReportRolloutResponse = Readonly<Record<never, never>>
+export const ReportRolloutResponse: Message<ReportRolloutResponse> = {}
 
 export interface Rejection {
   readonly field: string

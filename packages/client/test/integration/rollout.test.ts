@@ -80,7 +80,7 @@ test.concurrent.each([
   expect(await configOf(name).get()).toEqual(stored)
 })
 
-test.concurrent('without AsyncLocalStorage, only the argument has the candidate', async () => {
+test.concurrent('without AsyncLocalStorage, only the argument has the trial values', async () => {
   await configOf('legacy').rollout({ mode: 'new' }, { ...FAST, minUsers: 100_000 })
   expect(await visit('legacy', 'legacy?clone', async (seen) => seen.length > 1)).toEqual([
     { isTrial: false, mode: 'none', clone: {} },

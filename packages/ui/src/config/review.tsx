@@ -122,7 +122,7 @@ export function Review(props: ReviewProps) {
           <b>Roll out</b>{' '}
           {trial
             ? 'is not available until the rollout that is in progress has ended.'
-            : 'reaches only some users at first. The cluster may undo it, if it does harm or too few users try it.'}
+            : '(experimental) reaches only some users at first. The cluster undoes it if it breaks most of their requests, or if too few users try it.'}
         </p>
         {!trial && <RolloutOptions options={options} onChange={setOptions} />}
       </div>

@@ -90,7 +90,8 @@ export function RolloutCard(props: Props) {
         {isRunning ? (
           <p class="hint">
             The cluster runs this rollout, so you can close the page. It undoes the change if it
-            finds harm, or has too little evidence by {formatDeadline(rollout)}.
+            breaks most users' requests, or if too few users have tried it by{' '}
+            {formatDeadline(rollout)}.
           </p>
         ) : (
           <Settled {...{ session, revision }} />

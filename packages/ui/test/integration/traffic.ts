@@ -6,7 +6,7 @@ import * as rpc from '../../../client/src/rpc.ts'
 
 export interface Traffic {
   readonly trial: boolean
-  /** Each sends one request, which reads every changed field. */
+  /** Each sends one request. */
   readonly users: number
   readonly outcome?: rpc.ReportRolloutRequest['outcome']
   readonly ms?: number
