@@ -40,7 +40,7 @@ export const HTTP_CALLERS = [
   'root',
   'admin',
   'tenantRoot',
-  // API keys of `editor` and `root`, a revoked one of `root`, and one that is newer than the log.
+  // API keys of `editor` and `root`, a revoked one of `admin`, and one that is newer than the log.
   'editorKey',
   'rootKey',
   'revokedKey',
@@ -147,7 +147,7 @@ async function createWorld(hasPassword: boolean): Promise<World> {
   for (const [name, user] of [
     ['editorKey', 'editor'],
     ['rootKey', 'root'],
-    ['revokedKey', 'root'],
+    ['revokedKey', 'admin'],
   ] as const)
     credentials[name] = String((await call('auth/apikey/create', { name, user })).api_key)
   await call('auth/apikey/revoke', { name: 'revokedKey' })
