@@ -61,12 +61,12 @@ export function namesOf({ local, schema, fields }: Rules & StoredConfig): string
  * Returns what is wrong with a field's value, or with its absence. The patterns of a published
  * schema run only on what the user has entered.
  */
-export async function checkField(
+export function checkField(
   rules: Rules,
   name: string,
   json: Uint8Array | undefined,
   source: 'entered' | 'stored',
-): Promise<string[]> {
+): string[] {
   const { prefix, schema, local } = rules
   if (!isFieldName(name))
     return [`${prefix}${name}: the name of a field cannot be empty or contain "/"`]
@@ -78,11 +78,10 @@ export async function checkField(
 }
 
 /** Returns the problems of the stored fields that the app reads, or of those in `names`. */
-export async function checkStoredFields(config: Rules & StoredConfig, names = namesOf(config)) {
-  const checks = names
+export function checkStoredFields(config: Rules & StoredConfig, names = namesOf(config)) {
+  return names
     .filter((name) => isRead(config, name))
-    .map((name) => checkField(config, name, config.fields.get(name)?.value, 'stored'))
-  return (await Promise.all(checks)).flat()
+    .flatMap((name) => checkField(config, name, config.fields.get(name)?.value, 'stored'))
 }
 
 function validatorProblems(definition: ConfigDefinition, name: string, json?: Uint8Array) {

@@ -85,7 +85,7 @@ async function getField(client: Client, prefix: string, name: string, command: C
 
 async function rowOf(client: Client, rules: Rules, name: string, entry?: Entry): Promise<Row> {
   if (!isRead(rules, name)) return { json: entry?.value, note: 'not in the schema' }
-  const [problem] = await checkField(rules, name, entry?.value, 'stored')
+  const [problem] = checkField(rules, name, entry?.value, 'stored')
   if (entry && !problem) return { json: entry.value, note: '' }
   const state = entry
     ? `the stored ${summarizeValue(entry.value)} is invalid: ${problem}`

@@ -151,7 +151,7 @@ async function publishOne(client: Client, source: Source, { dryRun, message }: O
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const config = await readConfig(client, prefix)
     // A new refinement can reject a stored value without changing the JSON Schema.
-    const warnings = await checkStored({ ...config, schema }, local)
+    const warnings = checkStored({ ...config, schema }, local)
     if (Buffer.compare(config.published.json, json) === 0) return { changes: null, warnings }
     if (!dryRun) {
       const { succeeded } = await client
@@ -190,13 +190,13 @@ function noPutSince({ prefix, revision, schema: old }: StoredConfig, next: Prefi
 }
 
 /** Throws if the app could not read the stored values. Otherwise, returns warnings. */
-async function checkStored(config: StoredConfig, local: Rules['local']): Promise<string[]> {
+function checkStored(config: StoredConfig, local: Rules['local']): string[] {
   const { prefix, schema, fields } = config
   const names = [...fields.keys()]
   const missing = schema.required.filter((name) => needsValue(schema, name) && !fields.has(name))
-  const mismatches = await checkStoredFields(config, names)
+  const mismatches = checkStoredFields(config, names)
   // The app's validator decides. The export lacks its refinements, and can also be stricter.
-  const problems = local ? await checkStoredFields({ ...config, local }, names) : mismatches
+  const problems = local ? checkStoredFields({ ...config, local }, names) : mismatches
   if (problems.length > 0)
     throw new CommandError(
       formatProblems('the schema rejects stored values, so it was not published', problems),

@@ -51,7 +51,7 @@ export async function pull(prefix: string, file: string | undefined, _: object, 
     throw new CommandError(`Nothing was written, because no field is stored under "${prefix}".`)
   const path = file ?? config.local?.valuesFile ?? '-'
   // The file is the base of the fallback, and the app cannot start with an invalid one.
-  const problems = await checkStoredFields(config)
+  const problems = checkStoredFields(config)
   for (const [name, json] of values)
     if (config.local && problems.length === 0 && needsTag(json))
       problems.push(`${prefix}${name}: ${NOT_PLAIN}`)
@@ -147,7 +147,7 @@ async function compare(
   const read = namesOf(config).filter((name) => isRead(config, name))
   const patch = new Map([...read, ...values.keys()].map((name) => [name, values.get(name)]))
   const checks = Array.from(patch, ([name, json]) => checkField(config, name, json, 'entered'))
-  rejectInvalid((await Promise.all(checks)).flat())
+  rejectInvalid(checks.flat())
   const record = await readPushRecord(client, prefix)
   const { fields, revision } = config
   const differences = changesOf(config, patch)

@@ -40,7 +40,7 @@ export async function rollback(prefix: string, options: Options, command: Comman
   const skipped = [...changes.keys()].filter((name) => past.fields.get(name)?.lease)
   for (const name of skipped) changes.delete(name)
   warn(formatSkipped(skipped.map((name) => prefix + name)))
-  if (options.verify) rejectInvalid(await checkStoredFields(past, [...changes.keys()]))
+  if (options.verify) rejectInvalid(checkStoredFields(past, [...changes.keys()]))
   if (changes.size > MAX_CHANGED_FIELDS)
     throw new CommandError(
       `Nothing was written, because more than ${MAX_CHANGED_FIELDS} fields have changed.`,

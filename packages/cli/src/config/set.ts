@@ -84,11 +84,11 @@ async function readPatch(
     if (isLacking && isRead(published, name))
       warn(`Using the published schema, because the definition lacks "${name}".\n`)
     const rules = isLacking ? published : all
-    const json = text === undefined ? undefined : await toJson(rules, name, text, fields.get(name))
+    const json = text === undefined ? undefined : toJson(rules, name, text, fields.get(name))
     patch.set(name, json)
     const isRetiring = !json && fields.has(name) && !isRead(rules, name)
     if (isRetiring || (!verify && isFieldName(name))) continue
-    const found = await checkField(rules, name, json, 'entered')
+    const found = checkField(rules, name, json, 'entered')
     if (found.length > 0) problems.set(name, found)
   }
   if (problems.size > 0) await rejectFields(client, prefix, patch, problems, command)
@@ -131,20 +131,19 @@ async function readFields(client: Client, prefix: string, names: readonly string
  * The published schema decides if text is a string, because the cluster enforces it. If it leaves
  * the type open, the validator decides.
  */
-async function toJson(rules: Rules, name: string, text: string, stored?: Entry) {
+function toJson(rules: Rules, name: string, text: string, stored?: Entry) {
   const { schema } = rules
   const field = schema.fields.get(name) ?? schema.others ?? true
   const isOpen = ['string', 'boolean', 'object'].every((type) => allowsType(field, type))
   if (!isOpen) return textToJson(schema, name, text)
   const [json, quoted] = [Buffer.from(text), Buffer.from(JSON.stringify(text))]
-  const accepts = async (value: Uint8Array) =>
-    (await checkField(rules, name, value, 'entered')).length === 0
-  if (!(await accepts(quoted))) return isJson(text) ? json : quoted
+  const accepts = (value: Uint8Array) => checkField(rules, name, value, 'entered').length === 0
+  if (!accepts(quoted)) return isJson(text) ? json : quoted
   // If the field also takes other types, as a flag does, a typo must not pass as a string.
-  const isMixed = (await Promise.all(NOT_STRINGS.map(accepts))).includes(true)
+  const isMixed = NOT_STRINGS.some(accepts)
   const heldString = typeof (parseValue(stored?.value) ?? '') === 'string'
   if (isMixed && (/^\s*["{[]/.test(text) || !heldString)) return json
-  return !text.startsWith('"') && (await accepts(json)) ? json : quoted
+  return !text.startsWith('"') && accepts(json) ? json : quoted
 }
 
 function isRejection(error: unknown): error is QuorateError {

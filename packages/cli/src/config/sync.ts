@@ -51,7 +51,7 @@ async function readSeed(rules: Rules & { readonly local: ProjectConfig }) {
     throw fileError(file, error)
   })
   const checks = Array.from(values, ([name, json]) => checkField(rules, name, json, 'entered'))
-  const problems = (await Promise.all(checks)).flat()
+  const problems = checks.flat()
   if (problems.length > 0) throw new CommandError(formatProblems(`${file} is invalid`, problems))
   return values
 }

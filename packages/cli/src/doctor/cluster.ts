@@ -182,7 +182,7 @@ async function schemaFindings(client: Client): Promise<Finding[]> {
     if (!config.isPublished) findings.push(warning(`${prefix} has no published schema`, publish))
     const local = configFor(project, prefix)
     const report = local && !local.definition.fallback ? failure : warning
-    for (const problem of await checkStoredFields({ ...config, local }))
+    for (const problem of checkStoredFields({ ...config, local }))
       findings.push(report(`Invalid value in ${problem}`, fix))
   }
   return findings
