@@ -13,6 +13,15 @@ export const PROPOSAL_TIMEOUT_MS = 7000
  */
 export const WORKING_MS = 500
 
+/** How long a read runs before it counts toward `MAX_LONG_READS`. */
+export const LONG_READ_MS = 30_000
+
+/**
+ * The long reads of one account on a member. It bounds the work for callers whose disconnect the
+ * runtime does not report. If exceeded: `tooManyRequests`.
+ */
+export const MAX_LONG_READS = 2
+
 /**
  * The maximum number of revisions with pending HashKV calls on one member. Calls for the same
  * revision share the work. If exceeded: `tooManyRequests`. Test:

@@ -11,6 +11,8 @@
 import { Errors, EtcdError } from '../../errors/index.ts'
 import {
   CALL_OVERHEAD_BYTES,
+  LONG_READ_MS,
+  MAX_LONG_READS,
   MAX_RESPONSE_BYTES,
   MAX_RESPONSE_SHARE,
   MAX_SLICES_PER_TURN,
@@ -74,7 +76,8 @@ class Task<T> {
   readonly reservation: Reservation
   #job: Job<T> | null = null
   #result: T | null = null
-  #isAbandoned = false
+  /** If set, the task fails with this error instead of running another slice. */
+  cancellation: EtcdError | null = null
   /** The bytes that the task must reserve before it leaves the queue. */
   requiredBytes = 0
   /** When the task first had to continue in a later turn. */
@@ -108,7 +111,7 @@ class Task<T> {
   step(rows: number, bytes: number, maxBytes: number, short = false): 'more' | 'done' | 'failed' {
     const before = this.#job?.cost ?? 0
     try {
-      const error = this.#isAbandoned ? Errors.timeout() : this.request.check?.()
+      const error = this.cancellation ?? this.request.check?.()
       if (error) throw error
       this.#job ??= this.request.createJob(short)
       if (rows > 0) {
@@ -156,7 +159,7 @@ class Task<T> {
   working(): void {
     if (this.request.working === undefined) return
     this.reportedWorking = true
-    this.#isAbandoned = !this.request.working()
+    if (!this.request.working()) this.cancellation ??= Errors.timeout()
   }
 }
 
@@ -438,9 +441,16 @@ export class Jobs {
     this.#accounts.clear()
   }
 
+  /** Reports the slow tasks, and cancels those that are abandoned or too many. */
   #reportWorking(now: number): void {
-    for (const { running } of this.#accounts.values())
-      for (const task of running) if (now - task.since >= WORKING_MS) task.working()
+    for (const { running } of this.#accounts.values()) {
+      let long = 0
+      for (const task of running) {
+        if (now - task.since >= WORKING_MS) task.working()
+        const isLong = task.cancellation === null && now - task.since >= LONG_READ_MS
+        if (isLong && ++long > MAX_LONG_READS) task.cancellation = Errors.tooManyRequests()
+      }
+    }
   }
 
   /** Makes the account's first queued task its large one, if it can reserve enough memory. */

@@ -8,10 +8,11 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { CallServer } from '../../../src/durable/call-server.ts'
 import * as convert from '../../../src/etcd/convert.ts'
 import {
+  LONG_READ_MS,
   MAX_HASHES,
+  MAX_LONG_READS,
   PIN_MS,
   PROPOSAL_TIMEOUT_MS,
-  UNCLAIMED_RESPONSE_MS,
 } from '../../../src/limits.ts'
 import { rangeRequest } from '../../../src/mvcc/index.ts'
 import {
@@ -302,22 +303,23 @@ describe('long-running calls complete without timing out', () => {
   })
 })
 
-test('a long read runs while its caller waits, and is dropped once the caller has left', async () => {
+test('only a few long reads keep running, and only until their caller leaves', async () => {
   fill()
   const order = { sortTarget: SortTarget.Value, sortOrder: SortOrder.Descend, limit: 1 }
   const success = Array(20).fill(rangeRequest({ ...ALL, ...order }))
   const caller = new AbortController()
   Object.assign(fake.caller, { signal: caller.signal })
-  void call(
-    Method.TXN,
-    convert.encodeTxnRequest({ kind: 'txn', compare: [], success, failure: [] }),
-  )
+  for (let i = 0; i < 5; i++)
+    void call(
+      Method.TXN,
+      convert.encodeTxnRequest({ kind: 'txn', compare: [], success, failure: [] }),
+    )
   const jobsLater = async () => {
-    await runToCompletion(new Promise((done) => setTimeout(done, 3 * UNCLAIMED_RESPONSE_MS, {})))
+    await runToCompletion(new Promise((done) => setTimeout(done, 2 * LONG_READ_MS, {})))
     return m1.engine?.jobs.pending
   }
-  expect(await jobsLater()).toBe(1)
+  expect(await jobsLater()).toBe(MAX_LONG_READS)
   caller.abort()
   expect(await jobsLater()).toBe(0)
-  expect(countCalls(Method.TXN)).toBe(1)
+  expect(countCalls(Method.TXN)).toBe(5)
 })

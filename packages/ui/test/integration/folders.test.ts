@@ -126,7 +126,7 @@ test('offers only permitted actions, and keeps a draft when the login expires', 
   await page.goto(`${url}/ui#/key/c/flag`)
   await button(page, 'Edit').click()
   await page.getByLabel('Value as text').fill('draft')
-  // A new password revokes the user's tokens. The page notices at its next call.
+  // A new password revokes the user's tokens, which ends the page's session.
   await q.call(rpc.UserChangePassword, { name: 'ann', password: 'new' })
   await page.goto(`${url}/ui#/keys/c/`)
   await logIn(page, 'ann', 'new')
