@@ -57,7 +57,7 @@ function revoke(apiKey: Command): void {
   const command = apiKey
     .command('revoke')
     .description(
-      'Revoke an API key. Caches that use it get no more changes, and its connections end.',
+      "Revoke an API key. Its caches get no more changes, and its user's rollouts are aborted.",
     )
     .argument('<name>')
     .action((name: string) =>

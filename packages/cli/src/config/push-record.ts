@@ -5,11 +5,10 @@
 import { type Client, op, QuorateError } from '@quorate/client'
 import type { ConfigWriteOptions } from '@quorate/client/internal'
 import type { Input, KeyValue } from '@quorate/client/rpc'
+import { PUSH_KEY_PREFIX } from '../../../../src/rollout/index.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { shellWord, suggest } from '../output/shell.ts'
 import { hashOf, type Patch, parseValue } from './stored.ts'
-
-const PUSH_KEY_PREFIX = '_quorate/pushes/'
 
 export interface PushRecord {
   /** Reports whether the last push left a field with this value, or absent. */
