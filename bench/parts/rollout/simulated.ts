@@ -37,7 +37,6 @@ const MUST_NOT_PASS = [
   'redirects every request',
   '8 s pages',
   'kills half, after the start report',
-  'breaks a route with 1% of requests',
 ] as const
 
 const ROWS: readonly Row[] = [
@@ -71,6 +70,7 @@ const ROWS: readonly Row[] = [
       traffic: { ...traffic, crawler: CRAWLER },
     },
     { change: '8 s for one request in seven', traffic },
+    { change: 'breaks a route with 1% of requests', traffic },
     { change: 'fails 2%', traffic },
     { change: 'repairs an outage', traffic, runs: 20 },
   ]),
