@@ -107,10 +107,8 @@ export class QuorateProvider implements Provider {
     // Do not throw: the SDK would report a QuorateError's gRPC code as its own error code.
     if (snapshot instanceof Error) return failure(fallback, ErrorCode.GENERAL, snapshot.message)
     const { value: flags } = snapshot
-    // Read the flag even if it is absent or already parsed, because a rollout counts that.
-    const value = flags[key]
     if (!Object.hasOwn(flags, key)) return failure(fallback, ...explainAbsence(snapshot, key))
-    const flag = this.#evaluatorOf(flags, key, value, logger)
+    const flag = this.#evaluatorOf(flags, key, flags[key], logger)
     const details = flag.resolve(type, key, fallback, context, logger)
     const isStale = snapshot.stale && details.errorCode === undefined
     return isStale ? { ...details, reason: StandardResolutionReasons.STALE } : details

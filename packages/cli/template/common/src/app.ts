@@ -11,6 +11,7 @@ export function createApp(q: Client, dashboardUrl?: string) {
   const config = q.config(shop)
   // During a rollout, this ID decides who gets the change. If users log in, use the session's ID.
   const userOf = (c: Context) => getCookie(c, 'user') ?? c.req.header('cf-connecting-ip')
+  // Rollouts (experimental) compare users with and without the change on the routes below.
   const app = new Hono().use(withConfig(config, userOf))
 
   app.get('/', (c) => {
