@@ -93,7 +93,7 @@ const PACKAGE_EXCEPTIONS = [
   'text !== undefined && error.message.includes(text)',
   // `isRejection`, in the client's errors and in the HTTP transport. If an error has no reason, only its
   // prefix shows that it comes from the cluster and not from a proxy.
-  '/^(etcdserver|auth|quorate): /',
+  '/^(etcdserver|auth|mvcc|quorate): /',
   "message.startsWith('etcdserver: ')",
   // Errors from Node and OpenSSL.
   '/key values mismatch|no start line|DECODER/',
@@ -114,8 +114,6 @@ const PACKAGE_EXCEPTIONS = [
   "if (message === 'costly') return message",
   "message === null || message === 'costly'",
   "message === 'ready'",
-  'message?.startsWith(`Rollout ',
-  '/^Rollout (promot|abort)ed/',
 ]
 
 test('the packages compare a message only in the listed places', () => {

@@ -64,8 +64,11 @@ function prefixOf(key: Uint8Array): Uint8Array | null {
   return prefix === null ? null : Uint8Array.from(prefix, (char) => char.charCodeAt(0))
 }
 
-/** Returns null unless the key holds a result. `message` is that of its revision, if known. */
-function toRollout({ key, value, modRevision }: KeyValue, message?: string): Rollout | null {
+/** Returns null unless the key holds a result. */
+function toRollout(
+  { key, value, modRevision }: KeyValue,
+  revisionMessage?: string,
+): Rollout | null {
   const prefix = prefixOf(key)
   const result = prefix && value.length <= 2 * MAX_ROLLOUT_BYTES ? parseResult(value) : undefined
   if (result === undefined || result.fields.length > MAX_ROLLOUT_FIELDS) return null
@@ -76,7 +79,8 @@ function toRollout({ key, value, modRevision }: KeyValue, message?: string): Rol
     state: STATES[state],
     changes: fields.map((field) => ({ field })),
     revision: modRevision,
-    overridden: message !== undefined && message !== textOf(messageOf(result, state, reason)),
+    overridden:
+      revisionMessage !== undefined && revisionMessage !== textOf(messageOf(result, state, reason)),
   }
   return decode('Rollout', encode('Rollout', rollout))
 }

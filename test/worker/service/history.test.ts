@@ -253,7 +253,13 @@ test.each([
 ])('a binding can call method %d only within its prefix', async (method, type) => {
   const { d } = deploy()
   const target = { cluster: 'default', member: null }
-  const restrictions = { target, verified: null, authRequired: false, prefix: bytes('k') }
+  const restrictions = {
+    target,
+    verified: null,
+    authRequired: false,
+    prefix: bytes('k'),
+    readOnly: false,
+  }
   const client = boundPorts(d.ports, restrictions).client(target, testContext(d.ports))
   const send = (key: string, end: string) => {
     const request = { key: bytes(key), rangeEnd: bytes(end), revision: 1, dryRun: true }
