@@ -174,6 +174,9 @@ const SMALL_WRITES: Attack = {
 
 const rolloutOf = (n: number) => ({ prefix: btoa(`evil/rollout${n}/`) })
 const fields = (n: number) => times(MAX_ROLLOUT_FIELDS, (i) => ({ field: `${n}-${i}` }))
+const putField = ({ field }: { field: string }) => ({
+  request_put: { key: btoa(`evil/rollout2/${field}`) },
+})
 const startRollout = (n: number): JsonCall => [
   'StartRollout',
   { ...rolloutOf(n), changes: fields(n).map((f) => ({ ...f, value: btoa('1'.repeat(1400)) })) },
@@ -199,7 +202,12 @@ const ROLLOUT_ATTACKS: readonly Attack[] = [
   },
   {
     name: 'reports of rejected values',
-    call: (n) => ['ReportRollout', { ...rolloutOf(0), rejections: fields(n) }],
+    // A member keeps only rejections of stored values. These are more than it can remember.
+    setup: [['Txn', { success: times(4, fields).flat().map(putField) }]],
+    call: (n, mod_revision) => [
+      'ReportRollout',
+      { ...rolloutOf(2), rejections: fields(n % 4).map((f) => ({ ...f, mod_revision })) },
+    ],
   },
 ]
 
