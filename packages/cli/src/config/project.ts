@@ -1,8 +1,9 @@
 /** Finds and loads the definitions that a project exports from `quorate.config.ts`. */
-import { existsSync } from 'node:fs'
+import { constants, existsSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import type { ConfigDefinition } from '@quorate/client'
 import { isDefinition } from '@quorate/client/internal'
+import { configFile } from '../project/config.ts'
 import { loadGuarded } from './guard.ts'
 
 const FILE_NAMES = ['ts', 'mts', 'js', 'mjs'].map((extension) => `quorate.config.${extension}`)
@@ -26,18 +27,28 @@ export interface Project {
   readonly problem?: string
 }
 
-/** Returns the path of the nearest `quorate.config.ts`, in `folder` or above it. */
+/**
+ * Returns the path of the nearest `quorate.config.ts`, in `folder` or above it. The CLI runs that
+ * file, so the search ends at the project's root, and before a folder that others control.
+ */
 export function findProjectFile(folder = '.'): string | undefined {
   const here = resolve(folder)
-  const found = FILE_NAMES.map((name) => join(here, name)).find(existsSync)
-  return found ?? (dirname(here) === here ? undefined : findProjectFile(dirname(here)))
+  const find = (names: string[]) => names.map((name) => join(here, name)).find(existsSync)
+  const found = find(FILE_NAMES)
+  if (found || configFile(here) || find(['package.json', '.git'])) return found
+  const parent = dirname(here)
+  if (parent === here || !existsSync(here)) return undefined
+  const { uid, mode } = statSync(parent)
+  // Windows reports every folder as writable by everyone.
+  const isPublic = process.platform !== 'win32' && (mode & constants.S_IWOTH) !== 0
+  return isPublic || uid !== statSync(here).uid ? undefined : findProjectFile(parent)
 }
 
 /** Loads the definitions of the project that contains `folder`. It never rejects. */
 export async function loadProject(folder = '.'): Promise<Project> {
   const file = findProjectFile(folder)
   if (file === undefined)
-    return { configs: [], problem: 'there is no quorate.config.ts in this folder or above it' }
+    return { configs: [], problem: 'there is no quorate.config.ts in this project' }
   try {
     return { file, configs: configsOf(file, await loadGuarded(() => importFrom(file, file))) }
   } catch (error) {
