@@ -235,7 +235,7 @@ describe('a push during the rollout of a=2', () => {
   test.each([
     [{ a: 1, b: 1 }, '', 1, 'RUNNING a=1 b=1'],
     [{ a: 1, b: 1 }, '--rollout', 1, 'RUNNING a=1 b=1'],
-    [{ a: 1, b: 1 }, '--dry-run --abort-rollout', 0, 'RUNNING a=1 b=1'],
+    [{ a: 3, b: 1 }, '--dry-run --abort-rollout', 0, 'RUNNING a=1 b=1'],
     [{ a: 1, b: 1 }, '--abort-rollout', 0, 'ABORTED a=1 b=1'],
     [{ b: 2 }, '', 1, 'RUNNING a=1 b=1'],
     [{ a: 3, b: 2 }, '--keep-rollout', 0, 'RUNNING a=1 b=2'],
@@ -296,6 +296,100 @@ test.each([
   await push(values, '--rollout --detach')
   await end(false)
   expect(await push(values)).toMatchObject(result(1, 'whose rollout was aborted'))
+})
+
+describe('an old job', () => {
+  test.each([
+    ['a=0', { a: 0, b: 1 }, ''],
+    ['a=0', { a: 0, b: 2 }, ''],
+    ['--reset a', { b: 1 }, ''],
+    ['a=0', { a: 0, b: 2 }, '--rollout --detach'],
+  ])('does not undo "set %s" after a push of %j %s', async (change, values, flags) => {
+    const { run, push, end } = await setUp()
+    await run(`config set shop/ ${change}`)
+    expect((await push(values, flags)).code).toBe(0)
+    if (flags) await end(true)
+    expect(await push({ a: 1, b: 1 })).toMatchObject(result(1, 'add: --overwrite a\n'))
+    await push(values, '--overwrite a')
+    expect((await push({ a: 1, b: 1 })).code).toBe(0)
+  })
+
+  test.each([
+    ['a=2', { a: 2, b: 1 }, 'a=1'],
+    ['--reset a', { b: 1 }, 'a=1'],
+    ['c=1', { a: 1, b: 1, c: 1 }, '--reset c'],
+  ])('does not repeat "set %s" after it was taken back', async (change, values, back) => {
+    const { run, push, state } = await setUp()
+    await run(`config set shop/ ${change}`)
+    await push(values)
+    await run(`config set shop/ ${back}`)
+    await push({ a: 1, b: 1 })
+    expect([(await push(values)).code, await state()]).toEqual([1, 'NONE a=1 b=1'])
+  })
+
+  test('does not restart a rollout that a kill switch has ended', async () => {
+    const { run, push } = await setUp()
+    const job = () => push({ a: 2, b: 1 }, '--rollout --detach')
+    await job()
+    await run('config set shop/ a=1')
+    expect(await job()).toMatchObject(result(1, 'shop/a was set to 1'))
+  })
+
+  test('does not store an aborted value after a compaction', async () => {
+    const { q, run, push, start, end } = await setUp()
+    await push({ a: 2, b: 1 }, '--rollout --detach')
+    await end(false)
+    await start('b')
+    await end(false)
+    expect((await run(`compaction ${(await q.put('other', '')).revision}`)).code).toBe(0)
+    expect(await push({ a: 2, b: 2 })).toMatchObject(result(1, '--overwrite a --overwrite b\n'))
+  })
+})
+
+describe('a dry run', () => {
+  const fields = (count: number) => Object.fromEntries(Array(count).fill(1).entries())
+
+  test.each([
+    ['the limit is 125', fields(126), ''],
+    ['too large', { c: 'x'.repeat(1_600_000) }, ''],
+    ['message', { a: 2 }, `-m ${'x'.repeat(5000)}`],
+    ['1 to 16 fields', fields(17), '--rollout'],
+    ['ascending percentages', { a: 2 }, '--rollout --stages 90'],
+  ])('fails like the push, which then aborts nothing: %s', async (text, values, flags) => {
+    const { q, push, start, state } = await setUp()
+    await q.put('_quorate/schemas/shop/', '{"additionalProperties":true}')
+    const file = { a: 1, b: 1, ...values }
+    expect(await push(file, `--dry-run ${flags}`)).toMatchObject(result(1, text))
+    await start('b')
+    expect(await push(file, `--abort-rollout ${flags}`)).toMatchObject(result(1, text))
+    expect(await state()).toBe('RUNNING a=1 b=1')
+  })
+
+  test.each([
+    [125, ''],
+    [16, '--rollout'],
+  ])('of %i changes passes, and writes nothing %s', async (count, flags) => {
+    const { q, push, state } = await setUp()
+    const { revision } = await q.put('other', '')
+    expect((await push({ a: 1, b: 1, ...fields(count) }, `--dry-run ${flags}`)).code).toBe(0)
+    expect([(await q.put('other', '')).revision, await state()]).toEqual([
+      revision + 1n,
+      'NONE a=1 b=1',
+    ])
+  })
+})
+
+test.each([
+  ['a=0', { a: 1, b: 2, c: 3 }, 0, { a: 0, b: 2, c: 3 }],
+  ['a=0', { a: 1 }, 0, { a: 0 }],
+  ['--reset a', { a: 1, b: 2 }, 0, { b: 2 }],
+  ['a=0 b=0', { a: 2, b: 1 }, 1, { a: 2, b: 0 }],
+])('after "set %s", a pull keeps the edits in %j', async (change, edited, code, merged) => {
+  const { run, file } = await setUp()
+  await run(`config set shop/ ${change}`)
+  writeFileSync(file, JSON.stringify(edited))
+  expect((await run(`config pull shop/ ${file}`)).code).toBe(code)
+  expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(merged)
 })
 
 test('a push stores a long value whose end was fixed after an abort', async () => {

@@ -2,7 +2,8 @@
 import { type Command, Option } from 'commander'
 import { get } from '../config/get.ts'
 import { publish } from '../config/publish.ts'
-import { diff, pull, push } from '../config/push.ts'
+import { pull } from '../config/pull.ts'
+import { diff, push } from '../config/push.ts'
 import { rollback } from '../config/rollback.ts'
 import { set } from '../config/set.ts'
 import { checkPrefix } from '../config/stored.ts'
@@ -118,11 +119,17 @@ retired fields, and fields that had a lease at that revision.`,
 }
 
 function registerFiles(define: Define): void {
-  define('pull', 'Write the stored fields to the values file.', 'shop/', 'shop/ shop.yaml')
+  define(
+    'pull',
+    'Write the stored fields to the values file, and keep its unpushed edits.',
+    'shop/',
+    'shop/ shop.yaml',
+  )
     .argument(
       '[file]',
       "JSON or YAML file, or - for stdout (default: the definition's values file, or else stdout)",
     )
+    .addOption(fieldsOption('--overwrite <field>', "replace the file's edit with the stored value"))
     .action(pull)
   define('diff', 'Show what a push would change. Exits with 1 if anything differs.', 'shop/')
     .argument('[file]', FILE)
@@ -133,7 +140,7 @@ function registerFiles(define: Define): void {
       'push',
       `Make a configuration match a file, in one transaction. Fields that are not in the file are reset.
 
-It fails if it would undo a change that was made since the last push, which is recorded in the key
+It fails if it would replace a value that no push has written. Pushes are recorded in the key
 _quorate/pushes/PREFIX. A terminal shows the diff and asks for confirmation. Elsewhere, pass --yes.
 
 It leaves the fields of a running rollout alone, and fails if the file has other values for them.
@@ -147,7 +154,7 @@ ${ROLLOUT}`,
   )
     .argument('[file]', FILE)
     .addOption(overwriteOption())
-    .option('--dry-run', 'check the file and show the changes without making them')
+    .option('--dry-run', 'check the push and show its changes without making them')
     .option('-y, --yes', 'push without a confirmation')
     .addOption(messageOption())
     .option('--keep-rollout', 'if the file disagrees with a rollout, push only the other fields')
@@ -200,7 +207,7 @@ function resetOption(): Option {
 function overwriteOption(): Option {
   return fieldsOption(
     '--overwrite <field>',
-    'undo a change since the last push, or store an aborted value',
+    'replace a value that no push wrote, or store an aborted one',
   )
 }
 

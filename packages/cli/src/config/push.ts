@@ -1,6 +1,7 @@
-/** `config pull`, `config diff` and `config push`, which keep a configuration in a file. */
-import type { Client } from '@quorate/client'
+/** `config diff` and `config push`, which keep a configuration in a file. */
+import { type Client, op, QuorateError } from '@quorate/client'
 import type { Command } from 'commander'
+import { PrefixSchema } from '../../../../src/schema/index.ts'
 import { connect } from '../connect.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { shellWord } from '../output/shell.ts'
@@ -9,23 +10,25 @@ import { summarizeValue } from '../output/values.ts'
 import { confirm } from '../prompt.ts'
 import { usageError } from '../ranges.ts'
 import { formatNotes, nameOf } from '../rollout/describe.ts'
-import { planTrial, rejectAborted, type TrialOptions } from '../rollout/push.ts'
-import { attach, rollOut } from '../rollout/start.ts'
+import { planTrial, rejectAborted, type TrialOptions, type TrialPlan } from '../rollout/push.ts'
+import { attach, checkStart, rollOut } from '../rollout/start.ts'
 import { endRollout, ifRunning, readStatus } from '../rollout/state.ts'
-import {
-  checkField,
-  checkStoredFields,
-  isRead,
-  namesOf,
-  requireSchema,
-  withLocal,
-} from './checks.ts'
+import { checkField, isRead, namesOf, requireSchema, withLocal } from './checks.ts'
+import { exportSchema } from './export.ts'
 import { loadProject } from './project.ts'
-import { readPushRecord } from './push-record.ts'
+import { type Push, readPushRecord } from './push-record.ts'
 import { previewChanges, reportSaved, showChanges } from './report.ts'
-import { formatProblems, MAX_PROBLEMS, rejectInvalid } from './schemas.ts'
-import { ConcurrentChange, changesOf, commit, readConfig, type StoredConfig } from './stored.ts'
-import { needsTag, readValues, writeValues } from './values-file.ts'
+import { formatProblems, MAX_PROBLEMS, problemsOf, rejectInvalid } from './schemas.ts'
+import {
+  ConcurrentChange,
+  changesOf,
+  checkCommit,
+  commit,
+  type Patch,
+  readConfig,
+  type StoredConfig,
+} from './stored.ts'
+import { readValues } from './values-file.ts'
 
 interface PushOptions extends TrialOptions {
   readonly dryRun?: boolean
@@ -33,37 +36,7 @@ interface PushOptions extends TrialOptions {
   readonly message?: string
 }
 
-const NOT_PLAIN =
-  'a values file cannot hold a number above 2^53, or an object that has only $text or $base64'
-
-export async function pull(prefix: string, file: string | undefined, _: object, command: Command) {
-  const project = await loadProject()
-  if (file === undefined && project.file && project.problem)
-    throw new CommandError(
-      `Nothing was written, because ${project.problem}`,
-      EXIT.error,
-      'Name the file to write after the prefix, or pass - to print the values.',
-    )
-  const config = await withLocal(await readConfig(await connect(command), prefix), project)
-  const fields = [...config.fields].filter(([name]) => isRead(config, name))
-  const values = new Map(fields.map(([name, { value }]) => [name, value]))
-  if (values.size === 0)
-    throw new CommandError(`Nothing was written, because no field is stored under "${prefix}".`)
-  const path = file ?? config.local?.valuesFile ?? '-'
-  // The file is the base of the fallback, and the app cannot start with an invalid one.
-  const problems = checkStoredFields(config)
-  for (const [name, json] of values)
-    if (config.local && problems.length === 0 && needsTag(json))
-      problems.push(`${prefix}${name}: ${NOT_PLAIN}`)
-  const summary = formatProblems('these stored fields are invalid', problems)
-  if (problems.length > 0 && path !== '-') {
-    const advice = 'Fix them with "quorate config set", or pass - as the file to print the values.'
-    throw new CommandError(`Nothing was written, because ${summary}`, EXIT.error, advice)
-  }
-  if (problems.length > 0) warn(`Warning: ${summary}\n`)
-  await writeValues(path, values)
-  if (path !== '-') warn(`Wrote ${path}.\n`)
-}
+type Comparison = Awaited<ReturnType<typeof compare>>
 
 export async function diff(
   prefix: string,
@@ -89,14 +62,16 @@ export async function push(
   const { message, rollout, dryRun } = options
   const client = await connect(command)
   const found = await compare(client, prefix, file, options)
-  const { config, status, values, record } = found
+  const { config, status, values, record, guard } = found
   const running = ifRunning(status.rollout)
   const plan = planTrial(prefix, running, values, found.differences, options)
   const { changes, toAbort, agreed } = plan
   const conflicts = found.conflicts.filter((name) => changes.has(name))
   if (dryRun) showChanges(command, config, changes, { conflicts })
   await rejectConflicts(client, config, conflicts)
-  if (status.rollout && !rollout) await rejectAborted(client, config, plan, options)
+  if (!rollout) await rejectAborted(client, found, plan, options)
+  // An abort cannot be undone if the write then fails.
+  if (dryRun || toAbort) await rehearse(command, client, found, plan)
   if (running && !toAbort) warn(`This push leaves the fields of ${nameOf(running)} to it.\n`)
   if (dryRun) {
     if (toAbort) warn(`This would end ${nameOf(toAbort)}.\n`)
@@ -117,12 +92,74 @@ export async function push(
   if (rollout && agreed) return attach(command, client, prefix, agreed)
   if (rollout && changes.size > 0) {
     if (toAbort) warn(`Ended ${nameOf(toAbort)}.\n`)
-    return rollOut(command, client, config, changes, { companion: record.companion(values) })
+    const attempt = { changes, revision: config.revision }
+    const update = record.update({ ...pushOf(found, new Map()), attempt })
+    await commit(client, prefix, new Map(), { guard, ...update, message })
+    const companion = (await readPushRecord(client, prefix)).companion(pushOf(found, changes))
+    return rollOut(command, client, config, changes, { companion })
   }
-  // If only the rollout is left to do, its promotion records the push, and its abort does not.
-  const update = running && !toAbort && changes.size === 0 ? {} : record.update(values)
-  const revision = await commit(client, prefix, changes, { guard: found.guard, ...update, message })
+  const revision = await commit(client, prefix, changes, { ...writeOf(found, plan), message })
   await reportSaved(command, client, config, changes, revision)
+}
+
+/** Returns what to record once `changes` are stored. */
+function pushOf({ config, values, record, overwrite }: Comparison, changes: Patch): Push {
+  const names = [...namesOf(config), ...record.names, ...values.keys()]
+  const read = names.filter((name) => isRead(config, name))
+  const agreed = new Map(read.map((name) => [name, values.get(name)]))
+  const different = changesOf(config, agreed)
+  for (const name of different.keys()) if (!changes.has(name)) agreed.delete(name)
+  const owned = [...different.keys(), ...overwrite].filter((name) => agreed.has(name))
+  return { values: agreed, owned }
+}
+
+/** Returns the conditions of a push's transaction, and its update of the record. */
+function writeOf(found: Comparison, { changes, agreed }: TrialPlan) {
+  const { record, values, guard } = found
+  const update = record.update(pushOf(found, changes))
+  if (!agreed || !update.operations?.length) return { guard, ...update }
+  // Once the record changes, the promotion of an earlier push's rollout can no longer update it.
+  const fields = agreed.changes.map(({ field }) => [field, values.get(field)] as const)
+  const pushed = fields.filter(([name, json]) => record.triedAt(name, json) !== undefined)
+  return { guard, ...record.update(pushOf(found, new Map([...changes, ...pushed]))) }
+}
+
+/** Sends the push's requests in a form that changes nothing, so that the cluster checks them. */
+async function rehearse(command: Command, client: Client, found: Comparison, plan: TrialPlan) {
+  const { message, rollout, dryRun } = command.opts<PushOptions>()
+  const { project, config, record } = found
+  const [{ prefix }, { changes }] = [config, plan]
+  const write = { ...writeOf(found, plan), message }
+  const denial = await denialOf(checkCommit(client, prefix, changes, write))
+  if (rollout && changes.size > 0)
+    await denialOf(
+      checkStart(command, client, config, plan, record.companion(pushOf(found, changes))),
+    )
+  if (!denial) return
+  // A reviewer may write nothing. The push will run as another user, after `config publish`.
+  const isReviewer =
+    dryRun &&
+    (await denialOf(
+      checkCommit(client, prefix, new Map(), { operations: [op.delete(record.key)] }),
+    )) &&
+    (changes.size === 0 || (await denialOf(checkCommit(client, prefix, changes))))
+  if (!isReviewer) throw denial
+  warn('You may not push, so this dry run cannot check the permissions of the user who will.\n')
+  const source = project.configs.find(({ definition }) => definition.prefix === prefix)
+  const schema = source ? new PrefixSchema((await exportSchema(source)).json) : config.schema
+  rejectInvalid(
+    [...changes].flatMap(([name, json]) =>
+      json ? problemsOf({ prefix, schema }, name, json) : [],
+    ),
+  )
+}
+
+/** Returns the error of a request that lacks permission, and throws any other. */
+function denialOf(request: Promise<void>) {
+  return request.catch((error) => {
+    if (error instanceof QuorateError && error.code === 'PERMISSION_DENIED') return error
+    throw error
+  })
 }
 
 /** Compares a file with the stored fields and the last push. Throws if the file is invalid. */
@@ -151,15 +188,19 @@ async function compare(
   const record = await readPushRecord(client, prefix)
   const { fields, revision } = config
   const differences = changesOf(config, patch)
-  const conflicts = [...differences.keys()].filter(
-    (name) => !record.matches(name, fields.get(name)?.value) && !overwrite.includes(name),
-  )
+  const conflicts = [...differences.keys()].filter((name) => {
+    const stored = fields.get(name)
+    // A kill switch ends a rollout by writing the value that the field already has.
+    const wasStopped =
+      stored && stored.revision > (record.triedAt(name, values.get(name)) ?? Infinity)
+    return (wasStopped || !record.owns(name, stored?.value)) && !overwrite.includes(name)
+  })
   // The file's value must not expire.
   for (const [name, json] of values) if (fields.get(name)?.lease) differences.set(name, json)
   const guard = { stored: fields, revision, scope: [...patch.keys()] }
   // The guard detects a promotion since the fields were read.
   const status = await readStatus(client, prefix)
-  return { config, status, values, record, differences, conflicts, guard }
+  return { project, config, status, values, record, differences, conflicts, guard, overwrite }
 }
 
 async function rejectConflicts(

@@ -96,12 +96,14 @@ export function hashOf(json: Uint8Array | undefined): string | undefined {
   return createHash('sha256').update(canonical).digest('base64url').slice(0, 16)
 }
 
+type CommitOptions = ConfigWriteOptions & { readonly message?: string | undefined }
+
 /** Writes changes in one transaction. Returns the revision from which they are in effect. */
 export async function commit(
   client: Client,
   prefix: string,
   changes: Patch,
-  options: ConfigWriteOptions & { readonly message?: string | undefined },
+  options: CommitOptions,
 ): Promise<bigint> {
   const transaction = transactionOf(client, prefix, changes, options)
   const { succeeded, revision } = await transaction.commit({ message: options.message })
@@ -114,12 +116,12 @@ export async function checkCommit(
   client: Client,
   prefix: string,
   changes: Patch,
-  { operations = [] }: ConfigWriteOptions = {},
+  options: CommitOptions = {},
 ): Promise<void> {
   await client
     .txn()
-    .else(transactionOf(client, prefix, changes, { operations }))
-    .commit()
+    .else(transactionOf(client, prefix, changes, options))
+    .commit({ message: options.message })
 }
 
 function transactionOf(client: Client, prefix: string, patch: Patch, options: ConfigWriteOptions) {

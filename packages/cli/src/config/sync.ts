@@ -56,7 +56,10 @@ async function readSeed(rules: Rules & { readonly local: ProjectConfig }) {
   return values
 }
 
-/** Like `config push`, but it skips fields with local edits, and can take several writes. */
+/**
+ * Like `config push`, for a local or new configuration. It skips edited fields until the file has
+ * their values, and can take several writes.
+ */
 export async function seed(client: Client, local: ProjectConfig): Promise<void> {
   const { prefix } = local.definition
   const file = basename(local.valuesFile)
@@ -64,9 +67,10 @@ export async function seed(client: Client, local: ProjectConfig): Promise<void> 
   const values = await readSeed({ ...config, local })
   const { fields: stored, revision } = config
   const record = await readPushRecord(client, prefix)
-  const isEdited = (name: string) => !record.matches(name, stored.get(name)?.value)
-  const names = [...stored.keys(), ...values.keys()]
-  const differences = [...changesOf(config, new Map(names.map((name) => [name, values.get(name)])))]
+  const isEdited = (name: string) => !record.owns(name, stored.get(name)?.value)
+  const names = [...stored.keys(), ...values.keys(), ...record.names]
+  const patch = new Map(names.map((name) => [name, values.get(name)]))
+  const differences = [...changesOf(config, patch)]
   const changes = differences.filter(([name]) => !isEdited(name))
   try {
     do {
@@ -74,7 +78,7 @@ export async function seed(client: Client, local: ProjectConfig): Promise<void> 
       await commit(client, prefix, batch, {
         guard: { stored, revision, scope: [] },
         message: `Apply ${file}`,
-        ...(changes.length === 0 && record.update(values)),
+        ...(changes.length === 0 && record.update({ values: patch, owned: names })),
       })
       if (batch.size > 0) warn(`Applied ${file}: ${[...batch.keys()].join(', ')}\n`)
     } while (changes.length > 0)
@@ -83,6 +87,6 @@ export async function seed(client: Client, local: ProjectConfig): Promise<void> 
     throw error
   }
   for (const [name, json] of differences)
-    if (isEdited(name) && !record.matches(name, json))
+    if (isEdited(name) && !record.wasInFile(name, json))
       warn(`${prefix}${name} keeps your local edit, which differs from ${file}.\n`)
 }

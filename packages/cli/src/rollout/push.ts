@@ -1,7 +1,8 @@
 /** Keeps a push from deciding a rollout by accident, or from storing what one has aborted. */
 import type { Client } from '@quorate/client'
-import type { Rollout } from '@quorate/client/rpc'
+import type { GetRolloutResponse, Rollout } from '@quorate/client/rpc'
 import { valueHash } from '../../../../src/rollout/index.ts'
+import type { PushRecord } from '../config/push-record.ts'
 import { formatProblems } from '../config/schemas.ts'
 import { hashOf, type Patch, type StoredConfig } from '../config/stored.ts'
 import { CommandError, EXIT } from '../errors.ts'
@@ -9,7 +10,7 @@ import { shellWord } from '../output/shell.ts'
 import { printable } from '../output/terminal.ts'
 import { nameOf } from './describe.ts'
 import { alreadyRunning } from './start.ts'
-import { readResults } from './state.ts'
+import { ifRunning, readResults } from './state.ts'
 
 export interface TrialOptions {
   readonly rollout?: boolean
@@ -56,21 +57,32 @@ export function planTrial(
 /** Throws if a push would store the value of a rollout that is aborted, or is about to be. */
 export async function rejectAborted(
   client: Client,
-  { prefix, fields }: StoredConfig,
+  {
+    config,
+    status,
+    record,
+  }: { config: StoredConfig; status: GetRolloutResponse; record: PushRecord },
   { changes, toAbort }: TrialPlan,
   { overwrite = [] }: TrialOptions,
 ): Promise<void> {
+  const [{ prefix, fields }, { rollout: latest }] = [config, status]
+  if (!latest) return
   const running = toAbort && {
     ...toAbort,
     hashes: toAbort.changes.map(({ value }) => valueHash(value)),
   }
-  const results = [...(running ? [running] : []), ...(await readResults(client, prefix))]
+  // A compaction leaves only the latest result.
+  const results = [running ?? latest, ...(await readResults(client, prefix))]
   const problems = new Map<string, string>()
   for (const [name, json] of changes) {
     if (overwrite.includes(name)) continue
     // A later write has superseded an abort.
     const since = fields.get(name)?.revision ?? 0n
     const last = results.find((each) => hasTried(each, name, json))
+    // If no rollout has followed an attempt, it never started.
+    const triedAt = record.triedAt(name, json)
+    if (!last && triedAt && (ifRunning(latest) || latest.revision > triedAt))
+      problems.set(name, `${prefix}${name}: a push tried to roll it out, and it was not promoted`)
     if (last === undefined || last.state === 'PROMOTED') continue
     if (last === running) problems.set(name, `${prefix}${name}: its rollout has not finished`)
     else if (last.revision >= since) problems.set(name, `${prefix}${name}: ${last.reason}`)

@@ -76,17 +76,12 @@ export function alreadyRunning(prefix: string, rollout: Rollout): CommandError {
   return new CommandError(message, EXIT.error, howToContinue(prefix))
 }
 
-/** Starts a rollout. With `push`, it fails if a field has changed since `before` was read. */
-export async function rollOut(
-  command: Command,
-  client: Client,
-  before: Pick<StoredConfig, 'prefix' | 'fields'>,
-  changes: Patch,
-  push?: { readonly companion: Input<KeyValue> | undefined },
-): Promise<void> {
+type Before = Pick<StoredConfig, 'prefix' | 'fields'>
+
+function requestOf(command: Command, before: Before, changes: Patch, push?: object) {
   const { prefix, fields } = before
   const { message, stages, bake, deadline, minUsers, ignore } = command.opts<RolloutOptions>()
-  const request = {
+  return {
     ...{ prefix: Buffer.from(prefix), message, stages, ignore, min_users: minUsers },
     ...{ bake_seconds: bake, deadline_seconds: deadline, guarded: push !== undefined, ...push },
     changes: Array.from(changes, ([field, value]) => ({
@@ -95,6 +90,35 @@ export async function rollOut(
       mod_revision: fields.get(field)?.revision,
     })),
   }
+}
+
+/** Throws if the cluster would reject the rollout of a push. It starts nothing. */
+export async function checkStart(
+  command: Command,
+  client: Client,
+  before: Before,
+  { changes, toAbort }: { readonly changes: Patch; readonly toAbort?: Rollout },
+  companion: Input<KeyValue>,
+): Promise<void> {
+  const request = requestOf(command, before, changes, { companion })
+  // No key has this revision. The cluster checks the guard after the options and the limits.
+  for (const change of request.changes) change.mod_revision = -1n
+  await client.call(StartRollout, request).catch((error) => {
+    if (toAbort && hasReason(error, 'rolloutRunning')) return
+    if (!hasReason(error, 'rolloutConflict')) explainUnsupported(error)
+  })
+}
+
+/** Starts a rollout. With `push`, it fails if a field has changed since `before` was read. */
+export async function rollOut(
+  command: Command,
+  client: Client,
+  before: Before,
+  changes: Patch,
+  push?: { readonly companion: Input<KeyValue> | undefined },
+): Promise<void> {
+  const { prefix } = before
+  const request = requestOf(command, before, changes, push)
   // From here on, an interrupted command must say that the rollout continues.
   const signal = interruptSignal()
   const { id } = await client.call(StartRollout, request).catch((error) => {

@@ -251,12 +251,18 @@ describe('push', () => {
     expect(await stored()).toEqual(VALUES)
   })
 
-  test('without a record, a push that changes nothing must come first', async () => {
+  test('without a record, a push must first take over the stored fields', async () => {
     const { push } = await setUp({ checkout: false, flags: { a: 1, b: 2 } })
     expect(await push(VALUES)).toMatchObject(failure('--overwrite checkout --overwrite flags\n'))
-    expect((await push({ checkout: false, flags: { b: 2, a: 1 } })).err).toBe(
-      `Target: ${cluster.url}\nNothing to change.\n`,
-    )
+    expect(
+      (
+        await push(
+          { checkout: false, flags: { b: 2, a: 1 } },
+          '--overwrite=checkout',
+          '--overwrite=flags',
+        )
+      ).err,
+    ).toBe(`Target: ${cluster.url}\nNothing to change.\n`)
     expect((await push(VALUES, '--dry-run')).code).toBe(0)
     expect(await run('config push shop/')).toMatchObject(failure('not confirmed'))
     await push(VALUES)
@@ -289,7 +295,7 @@ describe('pull', () => {
     const flags = { a: { variants: {} } }
     const { file } = await setUp({ checkout: false, banner: 'a', flags, retired: 1 })
     writeFileSync(file, '{"$schema":"s","checkout":true,"slug":"a"}')
-    await run('config pull shop/')
+    await run('config pull shop/ --overwrite checkout --overwrite slug')
     const expected = { $schema: 's', checkout: false, banner: 'a', flags }
     expect(readFileSync(file, 'utf8')).toBe(`${JSON.stringify(expected, null, 2)}\n`)
     expect(await run('config diff shop/')).toMatchObject({ code: 0, out: '' })
@@ -305,8 +311,18 @@ describe('pull', () => {
     const { dir } = await setUp({ checkout: false, banner: 'off', slug: 'a' })
     const file = join(dir, 'shop.yaml')
     writeFileSync(file, before)
-    await run('config pull shop/', file)
+    await run('config pull shop/', file, '--overwrite=checkout', '--overwrite=banner')
     expect(readFileSync(file, 'utf8')).toBe(after)
+  })
+
+  test('keeps a new required field, and leaves a malformed file alone', async () => {
+    const { file } = await setUp({ banner: 'a' })
+    writeFileSync(file, '{"checkout":')
+    await run('config pull shop/')
+    expect(readFileSync(file, 'utf8')).toBe('{"checkout":')
+    writeFileSync(file, '{"checkout":true}')
+    expect((await run('config pull shop/')).code).toBe(0)
+    expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual({ checkout: true, banner: 'a' })
   })
 
   test('fails if it cannot tell which file to write', async () => {
@@ -318,17 +334,17 @@ describe('pull', () => {
     'writes no file in which the app would misread %j',
     async (flags) => {
       const { file } = await setUp({ checkout: true, flags })
-      writeFileSync(file, 'before')
+      writeFileSync(file, '{}')
       expect(await run('config pull shop/')).toMatchObject(failure('shop/flags'))
-      expect(readFileSync(file, 'utf8')).toBe('before')
+      expect(readFileSync(file, 'utf8')).toBe('{}')
     },
   )
 
   test.each(['shp/', 'shop/'])('writes no empty or invalid file for %s', async (prefix) => {
     const { file } = await setUp({ checkout: true, banner: '<' })
-    writeFileSync(file, 'before')
+    writeFileSync(file, '{}')
     expect(await run('config pull', prefix, file)).toMatchObject(failure('Nothing was written'))
-    expect(readFileSync(file, 'utf8')).toBe('before')
+    expect(readFileSync(file, 'utf8')).toBe('{}')
   })
 })
 

@@ -107,7 +107,7 @@ test('a change goes from a pull request to production, as the restricted users',
   const [pull = '', diff = '', push = ''] = byHand.split('\n')
   await sh(pull)
   expect((await attempt(diff)).code).toBe(1)
-  await sh(`${push}\n${push.replace('staging', 'production')}`)
+  await sh(`${push}\n${push.replace('staging', 'production')} --overwrite sale`)
   expect(await staging.q.get('shop/sale').text()).toBe('true')
   const [stagingKey = '', productionKey = '', reviewKey = ''] =
     (await sh(addUsers)).match(/qk_\w+/g) ?? []

@@ -158,6 +158,12 @@ const ROWS: Readonly<Record<string, () => Promise<void>>> = {
     expect((await attempt(diff)).err).toContain('ROLE readwrite _quorate/pushes/shop/')
     await run('role grant-permission ci read _quorate/pushes/shop/')
     await run(diff)
+    // A push needs write permission for its record too, and so does its dry run.
+    writeFileSync(file, '{"banner":"draft"}')
+    await run('role grant-permission ci write shop/banner')
+    const dryRun = `config push shop/ ${file} --overwrite banner --dry-run --user ci:deploys`
+    expect((await attempt(dryRun)).err).toContain('permission denied')
+    await asAnn(`config pull shop/ ${file} --overwrite banner`)
     await run(`config push shop/ ${file} --yes --settle`)
     const [revision] = (await asAnn('config history shop/ --limit 1')).split(' ')
     // Permission for one field is enough to change it.
