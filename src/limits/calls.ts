@@ -17,8 +17,9 @@ export const WORKING_MS = 500
 export const LONG_READ_MS = 30_000
 
 /**
- * The long reads of one account on a member. It bounds the work for callers whose disconnect the
- * runtime does not report. If exceeded: `tooManyRequests`.
+ * The maximum number of one account's reads on a member that run for more than 30 seconds. The
+ * runtime does not report every disconnect, so their callers may have left. If exceeded:
+ * `tooManyRequests`. Test: `test/worker/service/long-running.test.ts`
  */
 export const MAX_LONG_READS = 2
 
