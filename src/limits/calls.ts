@@ -21,7 +21,7 @@ export const LONG_READ_MS = 30_000
  * runtime does not report every disconnect, so their callers may have left. If exceeded:
  * `tooManyRequests`. Test: `test/worker/service/long-running.test.ts`
  */
-export const MAX_LONG_READS = 2
+export const MAX_LONG_READS = 1
 
 /**
  * The maximum number of revisions with pending HashKV calls on one member. Calls for the same

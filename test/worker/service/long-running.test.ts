@@ -303,7 +303,7 @@ describe('long-running calls complete without timing out', () => {
   })
 })
 
-test('only a few long reads keep running, and only until their caller leaves', async () => {
+test('only one long read keeps running, and only until its caller leaves', async () => {
   fill()
   const order = { sortTarget: SortTarget.Value, sortOrder: SortOrder.Descend, limit: 1 }
   const success = Array(20).fill(rangeRequest({ ...ALL, ...order }))
