@@ -175,7 +175,7 @@ export const FIXED = {
   ],
   reservedKey: [
     Code.InvalidArgument,
-    'quorate: keys in a folder named ".rollout" are reserved: use another key',
+    'quorate: this key is reserved for the results of rollouts: use another key',
   ],
   apiKeyExists: [
     Code.FailedPrecondition,

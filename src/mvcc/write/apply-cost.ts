@@ -6,7 +6,7 @@ import { compareBytes, EMPTY } from '../../base/bytes.ts'
 import { listKeys } from '../../lease/index.ts'
 import { MAX_ROLLBACK_KEYS, MAX_SCAN_ROWS, SLICE_ROWS } from '../../limits.ts'
 import { type LeaseId, type Revision, revision } from '../../types.ts'
-import { rolloutKeyName, type Span, spanOf } from '../model/keys.ts'
+import { inSpan, rolloutKeyName, type Span, spanOf } from '../model/keys.ts'
 import { QUERY_ROWS, SCAN_PAGE_ROWS } from '../model/limits.ts'
 import {
   CompareTarget,
@@ -21,7 +21,7 @@ import { type Budget, rowLimit, Scan } from '../tables/scan.ts'
 import { afterRevision } from '../tables/versions.ts'
 import { KeyBounds } from './key-bounds.ts'
 import { isSizeDecisive } from './plan.ts'
-import { planRollback } from './rollback.ts'
+import { planRollback, RESULT_SPAN } from './rollback.ts'
 
 /** A larger exempt scan counts as MAX_SCAN_ROWS, so that measuring it takes only one slice. */
 const MEASURED_EXEMPT_ROWS = SLICE_ROWS / 2
@@ -38,7 +38,7 @@ export interface WriteShape {
   operations: number
   /** The length of the longest key that the write may put, in bytes. */
   longestKey: number
-  /** Whether one of those keys is in a folder named `.rollout`. */
+  /** Whether one of those keys is in `_quorate/rollouts/` or a folder named `.rollout`. */
   putsRolloutKey: boolean
   /** How many rows the write may add to a later scan. */
   addedRows: number
@@ -99,7 +99,7 @@ function addToShape(shape: WriteShape, op: WriteRequest | RequestOp): void {
   switch (op.kind) {
     case 'put':
       shape.longestKey = Math.max(shape.longestKey, op.key.length)
-      shape.putsRolloutKey ||= rolloutKeyName(op.key) !== null
+      shape.putsRolloutKey ||= rolloutKeyName(op.key) !== null || inSpan(op.key, RESULT_SPAN)
       shape.addedRows += 1 + (op.key.length + op.value.length) / BYTES_PER_ROW
       shape.addedKeys.add(op.key)
       if (op.ignoreValue) limited.push({ kind: 'values', span: spanOf(op.key, EMPTY) })

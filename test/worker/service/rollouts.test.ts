@@ -351,15 +351,15 @@ describe('starting and ending', () => {
     expect(await q.trial(all)).toMatchObject({ id })
   })
 
-  test('only root can put a key in a folder named .rollout', { tags: 'slow' }, async () => {
+  test('only root can put a result, or a key in a .rollout folder', { tags: 'slow' }, async () => {
     const { root, user } = await withUsers()
     await root.ok('kv/put', { key: key('.rollout/last') })
     const q = await user('ann', { permType: 'READWRITE', ...ALL })
     const keys = ['.rollout/last', 'a/.rollout/candidate', 'a.rollout/last', '.rollout/a/b']
     const reasons = []
-    for (const name of keys)
+    for (const name of [...keys, RESULT])
       reasons.push(await q.reason('kv/txn', { failure: [{ request_put: { key: b64(name) } }] }))
-    expect(reasons).toEqual(['reservedKey', 'reservedKey', 'ok', 'ok'])
+    expect(reasons).toEqual(['reservedKey', 'reservedKey', 'ok', 'ok', 'reservedKey'])
   })
 
   test.each(['"id":1e999', '"trial":{"users":1e999}', '"stages":"x"', '"fields":null'])(

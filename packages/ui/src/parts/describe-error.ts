@@ -30,7 +30,7 @@ const ADVICE: Readonly<Partial<Record<Reason, string>>> = {
   rolloutRunning: 'Another rollout is in progress here. Wait for it, abort it, or apply now.',
   rolloutNotRunning: 'Nothing was changed, because this rollout had already ended.',
   tooManyRollouts: 'Too many rollouts are in progress. Wait until one has ended, or apply now.',
-  reservedKey: 'The keys under .rollout/ are reserved.',
+  reservedKey: 'This key is reserved for the results of rollouts.',
   tooManyPasswordChanges: 'You have changed your password too often. Try again later.',
   upgradeNotFinalized: 'This is not available until an administrator has finalized the upgrade.',
   tooManyRequests: 'The cluster is overloaded. Try again in a moment.',
