@@ -274,7 +274,7 @@ export class CallDispatcher {
           ? {}
           : response,
       )
-    const asUser = { ...call, accountPool: pool, accountName: accountName }
+    const asUser = { ...call, accountPool: pool, accountName }
     this.#readCalls.range(body, asUser, Object.assign(ifSmall, reply))
   }
 

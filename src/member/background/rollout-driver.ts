@@ -204,8 +204,8 @@ export class RolloutDriver {
       step.dueAt = now + Math.min(Math.max(decision.until + lagMs - now, JUDGE_MS), MAX_DELAY_MS)
       return
     }
-    const turnAt = decision.kind === 'abort' ? now : this.#turnAt(earlier, now)
-    if (turnAt > now) step.dueAt = turnAt
+    const proposeAt = decision.kind === 'abort' ? now : this.#mayAdvanceAt(earlier, now)
+    if (proposeAt > now) step.dueAt = proposeAt
     else this.#propose(step, decision, now)
   }
 
@@ -213,7 +213,7 @@ export class RolloutDriver {
    * Returns the earliest time at which this member could move a rollout on. While an earlier voter
    * is up, this one gets only stray reports, which may not show what that voter has found.
    */
-  #turnAt(earlier: readonly MemberId[], now: number): number {
+  #mayAdvanceAt(earlier: readonly MemberId[], now: number): number {
     if (earlier.length === 0) return now
     if (now < this.#ping.at || now >= this.#ping.at + STAGGER_MS) {
       const ping = { at: now, isAnyUp: false }
