@@ -95,11 +95,10 @@ export class SimNode {
   downUntil = 0
   /** If true, alarms are never delayed for long. */
   punctualAlarms = false
-  /**
-   * If true, there is no jitter. Timers and alarms fire once and on time, and writes are durable
-   * immediately.
-   */
+  /** If true, there is no jitter. Timers fire on time, and alarms fire once. */
   exact = false
+  /** If `exact` is set, how long a turn takes to become durable, and how late an alarm fires. */
+  exactDelays = { commitMs: 0, alarmDelayMs: 0 }
   /** The number of alarms delivered. */
   alarms = 0
   /** The time that one event takes, in milliseconds. */
@@ -442,13 +441,15 @@ export class SimNode {
     const { loop, prng } = this.env
     const incarnation = this.incarnation
     const seq = this.disk.issued
-    if (this.exact) {
+    const { commitMs } = this.exactDelays
+    if (this.exact && commitMs === 0) {
       this.becomeDurable(seq)
       return
     }
     // Group commit: an occasional slow flush makes many turns durable at once.
-    const delay =
-      this.diskMs * (prng.chance(0.02) ? 5 + prng.exponential(10) : 0.3 + prng.exponential(0.7))
+    const delay = this.exact
+      ? commitMs
+      : this.diskMs * (prng.chance(0.02) ? 5 + prng.exponential(10) : 0.3 + prng.exponential(0.7))
     this.durableAt = Math.max(this.durableAt + 0.01, loop.now + delay)
     loop.at(this.durableAt, () => {
       if (this.incarnation !== incarnation || seq > this.disk.issued || seq <= this.disk.durable)
@@ -541,7 +542,8 @@ export class SimNode {
       late += Math.min(prng.exponential(2000), MAX_ALARM_DELAY_MS)
       faults.hit('late alarm')
     }
-    const wait = Math.max(at - this.unfrozenTime, 0) / this.clockRate + (this.exact ? 0 : late)
+    if (this.exact) late = this.exactDelays.alarmDelayMs
+    const wait = Math.max(at - this.unfrozenTime, 0) / this.clockRate + late
     this.alarmEvent = loop.after(Math.max(wait, this.downUntil - loop.now), () => this.fireAlarm())
   }
 

@@ -3,14 +3,14 @@
  * members and the Cache API are models, but the limit on refreshes is the real one. The fleet
  * starts with empty caches, all at once, reaches a steady state, loses its quorum, and recovers.
  */
-import { createRequire } from 'node:module'
-import { fileURLToPath } from 'node:url'
-import { buildSync } from 'esbuild'
+
 import type * as quorate from '../../packages/client/src/index.ts'
 import { DEFAULT_CACHE_LIFETIME_MS } from '../../src/limits.ts'
 import { RefreshLimit } from '../../src/member/api/refresh-limit.ts'
 import { Loop, type ScheduledEvent } from '../harness/loop.ts'
+import { EPOCH } from '../harness/node.ts'
 import { Prng } from '../harness/prng.ts'
+import { cachesOf, scriptAt } from './deployment/runtime.ts'
 
 export interface FleetOptions {
   /** The number of isolates in each simulated data center. */
@@ -50,11 +50,11 @@ const OBJECT_REQUESTS_PER_SECOND = 1000
 const MAX_QUEUED_MS = 500
 /** The clocks of a data center's machines, relative to virtual time. They span the allowed skew. */
 const CLOCK_OFFSETS_MS = [0, 80, 170, 250]
-const MATCH_MS = 5
-/** How long a put takes to become visible in its data center. */
-const PUT_MS = 30
+/** How long a match takes, and how long a put takes to become visible in its data center. */
+const CACHE_MS = { match: 5, put: 30 }
 const CLUSTER_URL = 'http://cluster'
-const EPOCH = 1_800_000_000_000
+
+const startClient = scriptAt('packages/client/src/index.ts', [])
 
 /** Returns every `step`th of `count` data centers whose sizes follow Zipf's law, largest first. */
 export function unevenSizes(isolates: number, count: number, step: number): number[] {
@@ -64,7 +64,7 @@ export function unevenSizes(isolates: number, count: number, step: number): numb
 }
 
 /** The part of `Response` that the client uses. The real one is slow, and needs real time. */
-export class Reply {
+class Reply {
   readonly body: string
   readonly status: number
   readonly ok: boolean
@@ -85,20 +85,6 @@ export class Reply {
   }
 }
 
-/** Returns a function that evaluates a new instance of a module in packages/, with these globals. */
-export function moduleLoader<Exports>(path: string): (globals: object) => Exports {
-  const entry = fileURLToPath(new URL(`../../packages/${path}`, import.meta.url))
-  const options = { bundle: true, write: false, platform: 'node', target: 'es2024' } as const
-  const source = { conditions: ['@quorate/source'], define: { 'import.meta.url': '__filename' } }
-  const code = buildSync({ entryPoints: [entry], ...source, ...options }).outputFiles[0]?.text
-  return (globals) => {
-    const module = { exports: {} as Exports }
-    const scope = { module, __filename: entry, require: createRequire(entry), ...globals }
-    new Function(...Object.keys(scope), code ?? '')(...Object.values(scope))
-    return module.exports
-  }
-}
-
 function rejection(reason: string, retryAfterMs: number): Reply {
   const reply = new Reply(JSON.stringify({ code: 14, reason }), { status: 503 })
   reply.headers.set('retry-after', String(Math.ceil(retryAfterMs / 1000)))
@@ -109,7 +95,6 @@ class Fleet {
   readonly loop = new Loop()
   readonly #prng = new Prng(1n, 'fleet')
   readonly #options: FleetOptions
-  readonly #load = moduleLoader<typeof quorate>('client/src/index.ts')
   hasQuorum = true
   counts = this.newCounts()
   /** When the members will have served the calls that they have accepted. */
@@ -163,36 +148,26 @@ class Fleet {
   }
 
   /** Loads the client on a machine whose clock is `offsetMs` ahead. */
-  #machine(offsetMs: number, fetch: () => Promise<Reply>, cache?: object): typeof quorate {
+  #machine(offsetMs: number, fetch: () => Promise<Reply>, caches?: object): typeof quorate {
     const { loop } = this
-    return this.#load({
-      Date: { now: () => EPOCH + offsetMs + loop.now },
-      performance: { now: () => loop.now },
-      Math: Object.create(Math, { random: { value: () => this.#prng.float() } }),
-      setTimeout: (fn: () => void, ms: number) => this.#after(ms, fn),
-      clearTimeout: (timer: ScheduledEvent) => loop.cancel(timer),
-      crypto: {
-        subtle: { digest: async () => new ArrayBuffer(1) },
-        getRandomValues: (bytes: Uint8Array) => bytes,
+    return startClient({
+      now: () => EPOCH + offsetMs + loop.now,
+      after: (ms, fn) => {
+        const event = this.#after(ms, fn)
+        return () => loop.cancel(event)
       },
-      Response: Reply,
-      globalThis: {
-        navigator: { userAgent: 'Cloudflare-Workers' },
-        caches: { default: cache },
-        fetch,
-      },
+      prng: new Prng(1n, 'request IDs'),
+      jitter: this.#prng,
+      subtle: { digest: async () => new ArrayBuffer(1) },
+      globals: { Response: Reply, caches, fetch },
     })
   }
 
   #startDataCenter(size: number): void {
-    const entries = new Map<string, Reply>()
-    const cache = {
-      match: (url: string) => this.#sleep(MATCH_MS).then(() => entries.get(url)),
-      put: (url: string, reply: Reply) => this.#sleep(PUT_MS).then(() => entries.set(url, reply)),
-    }
+    const caches = cachesOf(new Map(), (operation) => this.#sleep(CACHE_MS[operation]))
     const rttMs = this.#prng.between(20, 300)
     const fetch = () => this.#serve(rttMs)
-    const machines = CLOCK_OFFSETS_MS.map((offsetMs) => this.#machine(offsetMs, fetch, cache))
+    const machines = CLOCK_OFFSETS_MS.map((offsetMs) => this.#machine(offsetMs, fetch, caches))
     const options = { shared: this.#options.isShared ? 'fleet' : undefined, onError() {} }
     for (let i = 0; i < size; i++) {
       const { connect } = machines[i % machines.length] as typeof quorate

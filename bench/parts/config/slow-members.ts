@@ -22,7 +22,7 @@ const MACHINES = 4
 /** Holds the output of one member, or of all, as a slow commit does. */
 function stall({ objects, time }: Platform, ms: number, member = ''): void {
   for (const [name, object] of objects)
-    if (name.endsWith(member)) object.gateOpensAt = time.now + ms
+    if (name.endsWith(member)) time.after(ms, object.node.stall())
 }
 
 /** Reads at random times for `ms` milliseconds, and calls `onRead` with each result. */
@@ -126,7 +126,7 @@ export async function slowMembers(): Promise<BenchmarkResult> {
     reads: reads.length,
     missed: reads.filter(({ isMissed }) => isMissed).length,
     stale: reads.filter(({ isStale }) => isStale).length,
-    slowestMs: Math.max(...reads.map(({ ms }) => ms)),
+    slowestMs: Math.round(Math.max(...reads.map(({ ms }) => ms))),
   }))
   const outages = []
   for (const [name, start] of Object.entries(OUTAGES)) {

@@ -1,54 +1,17 @@
-/**
- * Bundles the edge and the client into one script each, with this process's limits and planted bug.
- * Each isolate or app evaluates its script separately, so they share no state.
- */
+/** Bundles the edge and the client, with this process's limits and planted bug. */
+
 import { readFile } from 'node:fs/promises'
 import { relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build, stop } from 'esbuild'
 import { mutated, SRC } from '../mutate.ts'
+import { buildOptions, scriptOf, WORKER_CONDITIONS } from './runtime.ts'
 
 const root = fileURLToPath(SRC)
 
-/** The platform globals that an isolate replaces. */
-export const GLOBALS = [
-  'Date',
-  'Math',
-  'setTimeout',
-  'clearTimeout',
-  'setInterval',
-  'clearInterval',
-  'crypto',
-  'console',
-  'FixedLengthStream',
-  'Response',
-  'WebSocketPair',
-] as const
-
-/** The globals that an app replaces for the client (../settle/app.ts). */
-const CLIENT_GLOBALS = [
-  'Date',
-  'performance',
-  'Math',
-  'setTimeout',
-  'clearTimeout',
-  'crypto',
-  'globalThis',
-] as const
-
-async function bundle(contents: string, conditions: string[]): Promise<string> {
-  const { outputFiles } = await build({
-    stdin: { contents, resolveDir: root, loader: 'ts' },
-    bundle: true,
-    write: false,
-    format: 'cjs',
-    platform: 'browser',
-    mainFields: ['module', 'main'],
-    conditions,
-    target: 'es2024',
-    external: ['cloudflare:*', 'node:*'],
-    define: { 'process.env.NODE_ENV': '"production"' },
-    logLevel: 'error',
+async function bundle(contents: string, conditions: string[]) {
+  const result = await build({
+    ...buildOptions(contents, conditions),
     plugins: [
       {
         name: 'apply mutations',
@@ -65,23 +28,14 @@ async function bundle(contents: string, conditions: string[]): Promise<string> {
       },
     ],
   })
-  return outputFiles[0]?.text ?? ''
+  return scriptOf(() => result)
 }
 
-const [edge, client] = await Promise.all([
-  bundle(`export { edge } from './worker/edge.ts'\nexport { setLimits } from './limits.ts'`, [
-    'workerd',
-    'worker',
-    'browser',
-  ]),
-  bundle(`export * from '../packages/client/src/index.ts'`, []),
+export const [startEdge, startClient] = await Promise.all([
+  bundle(
+    `export { edge } from './src/worker/edge.ts'\nexport { setLimits } from './src/limits.ts'`,
+    WORKER_CONDITIONS,
+  ),
+  bundle(`export * from './packages/client/src/index.ts'`, []),
 ])
 await stop()
-
-type Script = (module: { exports: unknown }, ...globals: readonly unknown[]) => void
-
-/** Evaluates a fresh instance of the edge. */
-export const evaluate = new Function('module', ...GLOBALS, edge) as Script
-
-/** Evaluates a fresh instance of the client. */
-export const evaluateClient = new Function('module', ...CLIENT_GLOBALS, client) as Script

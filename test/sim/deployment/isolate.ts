@@ -2,7 +2,7 @@
  * A simulated Worker isolate. It runs the real edge (src/worker/edge.ts) on virtual time, with its
  * own memory and a lossy network to the members. It may be evicted at any moment.
  */
-import '../../harness/digest.ts'
+
 import { quorate } from '../../../src/proto/generated/member.js'
 import { fromU64 } from '../../../src/proto/int64.ts'
 import type { FaultCounts } from '../../harness/faults.ts'
@@ -12,7 +12,8 @@ import { EPOCH, type SimNode } from '../../harness/node.ts'
 import type { Prng } from '../../harness/prng.ts'
 import type { ICall, ICallResponse } from '../../harness/sim-member.ts'
 import { SimSocket } from '../sockets.ts'
-import { evaluate } from './bundle.ts'
+import { startEdge } from './bundle.ts'
+import { waitUntil } from './runtime.ts'
 import type { VirtualTime } from './virtual-time.ts'
 import { EdgeResponse, EdgeSocket } from './websocket.ts'
 
@@ -101,7 +102,7 @@ export class Isolate {
     this.evicted = new Promise((resolve) => {
       this.onEvicted = () => resolve(null)
     })
-    const { exports } = this.evaluate()
+    const exports = this.evaluate()
     exports.setLimits(world.limits)
     this.edge = exports.edge
     this.env = {
@@ -120,35 +121,8 @@ export class Isolate {
     }
   }
 
-  private evaluate(): { readonly exports: Edge } {
+  private evaluate(): Edge {
     const { time, prng, jitter, log } = this.world
-    const now = (): number => Math.floor(EPOCH + time.loop.now)
-    class VirtualDate extends Date {
-      static override now = now
-      constructor(...at: readonly [] | readonly [number | string | Date]) {
-        super(at.length === 0 ? now() : at[0])
-      }
-    }
-    const startTimer = (
-      fn: () => void,
-      ms: number,
-      repeats: boolean,
-    ): { planned: ScheduledEvent } => {
-      const timer = { planned: this.after(ms, () => run()) }
-      const run = (): void => {
-        if (repeats) timer.planned = this.after(ms, run)
-        fn()
-      }
-      return timer
-    }
-    const cancel = (timer?: { readonly planned: ScheduledEvent } | null): void => {
-      if (timer) time.loop.cancel(timer.planned)
-    }
-    const { subtle, DigestStream } = crypto as typeof crypto & { readonly DigestStream: unknown }
-    const getRandomValues = (to: Uint8Array): Uint8Array => {
-      to.set(prng.bytes(to.length))
-      return to
-    }
     const line = (text: string): void => log(JSON.parse(text) as Record<string, unknown>)
     const newSocket = (): EdgeSocket => this.newSocket()
     // The simulated client connects to the edge's end, so both ends are the same object.
@@ -156,22 +130,22 @@ export class Isolate {
       readonly 0 = newSocket()
       readonly 1 = this[0]
     }
-    const module = { exports: {} as Edge }
-    evaluate(
-      module,
-      VirtualDate,
-      Object.create(Math, { random: { value: () => jitter.float() } }),
-      (fn: () => void, ms = 0) => startTimer(fn, ms, false),
-      cancel,
-      (fn: () => void, ms = 0) => startTimer(fn, ms, true),
-      cancel,
-      { subtle, DigestStream, getRandomValues },
-      { info: line, warn: line, error: line, log: line },
-      FixedLengthStream,
-      EdgeResponse,
-      WebSocketPair,
-    )
-    return module
+    return startEdge({
+      now: () => Math.floor(EPOCH + time.now),
+      after: (ms, fn) => {
+        const planned = this.after(ms, fn)
+        return () => time.loop.cancel(planned)
+      },
+      prng,
+      jitter,
+      subtle: crypto.subtle,
+      globals: {
+        console: { info: line, warn: line, error: line, log: line },
+        FixedLengthStream,
+        Response: EdgeResponse,
+        WebSocketPair,
+      },
+    })
   }
 
   private after(ms: number, fn: () => void): ScheduledEvent {
@@ -197,7 +171,7 @@ export class Isolate {
 
   /** Returns null if the isolate was evicted or the connection was cut. */
   async fetch(path: string, init: RequestInit, cf?: object): Promise<EdgeReply | null> {
-    const context = { waitUntil: this.waitUntil }
+    const context = { waitUntil }
     const request = Object.assign(new Request(`${HOST}${path}`, init), { cf })
     const reply = this.edge.fetch(request, this.env, context).then(async (response) => {
       // The edge aborts a response that it cannot complete.
@@ -214,7 +188,7 @@ export class Isolate {
    */
   async upgrade(path: string, cf: object): Promise<EdgeSocket | null> {
     const request = new Request(`${HOST}${path}`, { headers: { upgrade: 'websocket' } })
-    const context = { waitUntil: this.waitUntil }
+    const context = { waitUntil }
     const responded = this.edge.fetch(Object.assign(request, { cf }), this.env, context)
     const response = await Promise.race([responded, this.evicted])
     return response instanceof EdgeResponse ? response.webSocket : null
@@ -224,15 +198,10 @@ export class Isolate {
   scheduled(): Promise<boolean | null> {
     const controller = { scheduledTime: Math.floor(EPOCH + this.world.time.loop.now) }
     const done = this.edge
-      .scheduled(controller, this.env, { waitUntil: this.waitUntil })
+      .scheduled(controller, this.env, { waitUntil })
       .then(() => true)
       .catch(() => false)
     return Promise.race([done, this.evicted])
-  }
-
-  private readonly waitUntil = (promise: Promise<unknown>): void => {
-    // If the promise rejects, the platform only logs the error.
-    promise.catch(() => {})
   }
 
   private newSocket(): EdgeSocket {

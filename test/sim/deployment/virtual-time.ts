@@ -7,6 +7,7 @@ import type { Loop } from '../../harness/loop.ts'
  */
 export class VirtualTime {
   readonly loop: Loop
+  private readonly realWork = new Set<Promise<unknown>>()
   private woken = false
   private failure: { readonly error: unknown } | null = null
 
@@ -19,13 +20,29 @@ export class VirtualTime {
     this.woken = true
   }
 
-  sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.loop.after(ms, () => {
-        this.wake()
-        resolve()
-      })
+  /** Milliseconds since the start of the run. */
+  get now(): number {
+    return this.loop.now
+  }
+
+  /** Starts a timer, and returns a function that cancels it. */
+  after(ms: number, fn: () => void): () => void {
+    const event = this.loop.after(ms, () => {
+      this.wake()
+      fn()
     })
+    return () => this.loop.cancel(event)
+  }
+
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.after(ms, resolve))
+  }
+
+  /** Stops virtual time until work that takes real time, such as a hash, has finished. */
+  during<T>(work: Promise<T>): Promise<T> {
+    const tracked = work.finally(() => this.realWork.delete(tracked))
+    this.realWork.add(tracked)
+    return tracked
   }
 
   /** Runs a task in the background. If it throws, the run fails. */
@@ -53,6 +70,10 @@ export class VirtualTime {
     for (;;) {
       // Drain the microtask queue.
       await new Promise(setImmediate)
+      if (this.realWork.size > 0) {
+        await Promise.allSettled(this.realWork)
+        continue
+      }
       if (this.failure !== null) throw this.failure.error
       if (done() || this.loop.now >= until) return
       this.woken = false

@@ -71,8 +71,8 @@ export class EdgeSocket {
   }
 
   /** Notifies the edge that the connection has ended. */
-  hangUp(): void {
-    this.dispatch('close', { code: 1006, reason: '' })
+  hangUp(event = { code: 1006, reason: '' }): void {
+    this.dispatch('close', event)
   }
 
   /** Closes the connection because its isolate was evicted. No listener runs again. */

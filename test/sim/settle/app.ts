@@ -2,13 +2,14 @@
  * A simulated app. It runs the real client (packages/client) on a clock that drifts, and calls an
  * edge isolate in its own region over a network that can delay responses.
  */
+
 import { createHash } from 'node:crypto'
 import type * as quorate from '../../../packages/client/src/index.ts'
-import type { ScheduledEvent } from '../../harness/loop.ts'
 import { EPOCH } from '../../harness/node.ts'
 import type { Prng } from '../../harness/prng.ts'
-import { evaluateClient } from '../deployment/bundle.ts'
+import { startClient } from '../deployment/bundle.ts'
 import { type EdgeReply, Isolate, type IsolateWorld } from '../deployment/isolate.ts'
+import { cachesOf } from '../deployment/runtime.ts'
 
 const URL = 'http://app'
 
@@ -74,49 +75,24 @@ export class App {
     const offset = prng.between(0, sharedCache ? 200 : 60_000) + prng.float()
     const lag = (): number => (clockLagMs === 0 ? 0 : time.loop.now % clockLagMs)
     const now = (): number => Math.floor(offset + (time.loop.now - lag()) * clockRate)
-    const setTimeout = (fn: () => void, ms: number): ScheduledEvent => {
+    const after = (ms: number, fn: () => void) => {
       const isEarly = hasEarlyTimers && ms > 100 && prng.chance(0.1)
-      return time.loop.after(Math.max(0.1, (isEarly ? 0.9 * ms : ms) / clockRate), () => {
+      return time.after(Math.max(0.1, (isEarly ? 0.9 * ms : ms) / clockRate), () => {
         if (isEarly) faults.hit('timer fired early')
-        time.wake()
         fn()
       })
     }
-    const getRandomValues = (to: Uint8Array): Uint8Array => {
-      to.set(prng.bytes(to.length))
-      return to
-    }
-    const module = { exports: {} as typeof quorate }
-    evaluateClient(
-      module,
-      { now: () => EPOCH + now() },
-      { now },
-      Object.create(Math, { random: { value: () => prng.float() } }),
-      setTimeout,
-      (timer: ScheduledEvent) => time.loop.cancel(timer),
-      { getRandomValues, subtle: { digest } },
-      {
+    return startClient({
+      now: () => EPOCH + now(),
+      after,
+      prng,
+      subtle: { digest },
+      globals: {
         fetch: (url: string, init: RequestInit) => this.fetch(url.slice(URL.length), init),
-        ...(isWorker && { navigator: { userAgent: 'Cloudflare-Workers' } }),
-        ...(sharedCache && { caches: { default: this.cacheAPI(sharedCache) } }),
+        caches: sharedCache && cachesOf(sharedCache, () => time.sleep(prng.exponential(5))),
+        ...(!isWorker && { navigator: undefined }),
       },
-    )
-    return module.exports
-  }
-
-  private cacheAPI(entries: Map<string, string>): object {
-    const delay = () => this.world.time.sleep(this.prng.exponential(5))
-    return {
-      async match(url: string) {
-        await delay()
-        return entries.has(url) ? new Response(entries.get(url)) : undefined
-      },
-      async put(url: string, response: Response) {
-        const text = await response.text()
-        await delay()
-        entries.set(url, text)
-      },
-    }
+    })
   }
 
   private async fetch(path: string, { signal: _, ...init }: RequestInit): Promise<Response> {

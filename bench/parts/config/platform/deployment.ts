@@ -1,8 +1,9 @@
 /** What `quorate deploy` creates, one configuration, and the apps that read it with the real client. */
+
 import * as z from 'zod'
 import type * as quorate from '../../../../packages/client/src/index.ts'
+import { scriptAt, WORKER_CONDITIONS } from '../../../../test/sim/deployment/runtime.ts'
 import { centerOf } from './geography.ts'
-import { isolateOf } from './isolate.ts'
 import { type Machine, Platform, type PlatformOptions, ROOT_PASSWORD } from './platform.ts'
 
 const ORIGIN = 'https://quorate.example.com'
@@ -10,7 +11,7 @@ const USER = 'app'
 /** Long enough for the members to sleep and hibernate, in milliseconds. */
 export const QUIET_MS = 60_000
 
-const startClient = isolateOf<typeof quorate>('packages/client/src/index.ts')
+const startClient = scriptAt('packages/client/src/index.ts', WORKER_CONDITIONS)<typeof quorate>
 
 /** The configuration is one number, which each write increases. Its fallback is 0. */
 export type Reader = Pick<quorate.Config<{ version: number }>, 'snapshot'>
@@ -42,9 +43,20 @@ export class Deployment {
   }
 
   /** Runs `measure` on virtual time, against a new deployment whose members have hibernated. */
-  static run<T>(options: DeploymentOptions, measure: (d: Deployment) => Promise<T>): Promise<T> {
+  static async run<T>(
+    options: DeploymentOptions,
+    measure: (d: Deployment) => Promise<T>,
+  ): Promise<T> {
     const deployment = new Deployment(options)
-    return deployment.platform.time.run(deployment.#setUp().then(() => measure(deployment)))
+    const { time } = deployment.platform
+    const results: T[] = []
+    time.spawn(async () => {
+      await deployment.#setUp()
+      results.push(await measure(deployment))
+    })
+    await time.run(Number.POSITIVE_INFINITY, () => results.length > 0)
+    if (results[0] === undefined) throw new Error('the measurement waits for nothing')
+    return results[0]
   }
 
   async #setUp(): Promise<void> {

@@ -1,10 +1,19 @@
-/** A model of one Durable Object around the real member: storage, alarm, output gate, hibernation. */
-import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite'
+/**
+ * Runs the real Durable Object class on the simulator's storage, output gate and alarm. The
+ * simulator evicts at random and bills nothing, so this adds hibernation and usage.
+ */
+
 import { PRODUCTION_RULES } from '../../../../packages/server/src/cluster/rules.ts'
-import type { ScheduledEvent } from '../../../../test/harness/loop.ts'
+import type { SqlValue, Transport } from '../../../../src/ports.ts'
+import { FaultCounts } from '../../../../test/harness/faults.ts'
+import { SimNode } from '../../../../test/harness/node.ts'
+import { Prng } from '../../../../test/harness/prng.ts'
+import type { SimMember } from '../../../../test/harness/sim-member.ts'
+import { Trace } from '../../../../test/harness/trace.ts'
+import { waitUntil } from '../../../../test/sim/deployment/runtime.ts'
+import type { VirtualTime } from '../../../../test/sim/deployment/virtual-time.ts'
+import { EdgeSocket } from '../../../../test/sim/deployment/websocket.ts'
 import type { Place } from './geography.ts'
-import { waitUntil } from './isolate.ts'
-import { EPOCH, type Time } from './time.ts'
 
 /** The idle time after which the platform hibernates an object, in milliseconds. */
 export const HIBERNATE_MS = 10_000
@@ -48,55 +57,33 @@ export class Message {
   }
 }
 
-type SocketEvent = { readonly type: string; readonly [field: string]: unknown }
-
 /** One end of a WebSocket between two objects. An open one keeps its object in memory. */
-export class SocketEnd {
+export class SocketEnd extends EdgeSocket {
   owner: DurableObject
-  /** Delivers an event to the other end. */
-  post: (event: SocketEvent) => void = () => {}
-  readonly #listeners: [string, (event: SocketEvent) => void][] = []
-  readonly #early: SocketEvent[] = []
-  #release: (() => void) | null = null
-  #isClosed = false
+  closeEvent = { code: 1005, reason: '' }
+  #release = () => {}
 
-  constructor(owner: DurableObject) {
+  constructor(time: VirtualTime, owner: DurableObject) {
+    super(time)
     this.owner = owner
   }
 
-  addEventListener(type: string, listener: (event: SocketEvent) => void): void {
-    this.#listeners.push([type, listener])
-  }
-
-  accept(): void {
+  override accept(): void {
     this.#release = this.owner.hold()
-    queueMicrotask(() => {
-      for (const event of this.#early.splice(0)) this.receive(event)
-    })
+    super.accept()
   }
 
-  send(data: Uint8Array): void {
-    this.post({ type: 'message', data: new Uint8Array(data).buffer })
-  }
-
-  close(code: number, reason: string): void {
-    if (this.#isClosed) return
-    this.#isClosed = true
-    this.#release?.()
-    this.post({ type: 'close', code, reason })
-  }
-
-  receive(event: SocketEvent): void {
-    if (event.type === 'message') this.owner.usage.messages++
-    if (this.#release === null) this.#early.push(event)
-    else for (const [type, listener] of this.#listeners) if (type === event.type) listener(event)
+  override close(code = 1005, reason = ''): void {
+    this.closeEvent = { code, reason }
+    this.#release()
+    super.close()
   }
 }
 
 export interface ObjectOptions {
   readonly name: string
   readonly place: Place
-  readonly time: Time
+  readonly time: VirtualTime
   /** How long the object takes to start, in milliseconds, also after it has only hibernated. */
   readonly coldStartMs: number
   /** Returns a function that constructs the member, in an isolate of the object's own. */
@@ -106,14 +93,10 @@ export interface ObjectOptions {
 export class DurableObject {
   readonly place: Place
   readonly usage = { requests: 0, messages: 0, rowsRead: 0, rowsWritten: 0, activeMs: 0 }
-  /** The object's output is held until this time. */
-  gateOpensAt = 0
+  readonly node: SimNode
   readonly #options: ObjectOptions
-  readonly #database = new DatabaseSync(':memory:')
-  readonly #statements = new Map<string, StatementSync>()
   #construct: ((ctx: object) => MemberInstance) | undefined
   #instance: Promise<MemberInstance> | undefined
-  #alarm: { readonly at: number; readonly event: ScheduledEvent } | null = null
   #holds = 0
   /** When `#holds` last changed. */
   #changedAt = 0
@@ -121,6 +104,36 @@ export class DurableObject {
   constructor(options: ObjectOptions) {
     this.#options = options
     this.place = options.place
+    const { name, time } = options
+    const alarm = (): void => {
+      time.wake()
+      void this.deliver((instance) => instance.alarm())
+    }
+    this.node = new SimNode(name, {
+      loop: time.loop,
+      prng: new Prng(1n, name),
+      faults: new FaultCounts(),
+      trace: new Trace(null),
+      // The real class has its own transport, so alarms are the node's only events.
+      createMember: () => ({ alarm }) as SimMember,
+      transportOf: () => ({}) as Transport,
+      latency: () => 0,
+      afterEvent() {},
+      afterTermination() {},
+      afterDurable() {},
+      afterBoot() {},
+    })
+    this.node.exact = true
+    this.node.exactDelays = PRODUCTION_RULES
+    this.node.disk.losesTurns = false
+    this.node.event('start', () => {})
+  }
+
+  /** Calls `fn` once a message that is sent now has left the output gate and traveled for `ms`. */
+  send(ms: number, fn: () => void): void {
+    const { node } = this
+    if (node.incarnation === null) throw new Error(`${node.object} has stopped`)
+    node.whenDurable(node.incarnation, () => this.#options.time.after(ms, fn))
   }
 
   readonly hold = (): (() => void) => {
@@ -156,7 +169,7 @@ export class DurableObject {
       id: { name, toString: () => name },
       storage: {
         sql: { exec: this.#exec, databaseSize: 100_000 },
-        getAlarm: async () => this.#alarm?.at ?? null,
+        getAlarm: async () => this.node.disk.alarm,
         setAlarm: async (at: number) => this.#setAlarm(at),
         deleteAlarm: async () => this.#setAlarm(null),
       },
@@ -171,42 +184,24 @@ export class DurableObject {
     return instance
   }
 
-  readonly #exec = (text: string, ...bindings: (SQLInputValue | ArrayBuffer)[]) => {
+  readonly #exec = (text: string, ...bindings: SqlValue[]) => {
     const values = bindings.map((value) =>
       value instanceof ArrayBuffer ? new Uint8Array(value) : value,
     )
-    const changes = () => Number(this.#query('SELECT total_changes()')[0]?.[0])
-    const before = /^\s*SELECT/.test(text) ? null : changes()
-    const rows = this.#query(text, values)
-    const rowsWritten = before === null ? 0 : changes() - before
+    const { disk } = this.node
+    const before = disk.rows.written
+    const isQuery = /^\s*(SELECT|WITH|PRAGMA)/.test(text)
+    const rows = isQuery ? [...disk.query(text, ...values)] : []
+    if (!isQuery) disk.run(text, ...values)
+    const rowsWritten = disk.rows.written - before
     this.usage.rowsRead += rows.length
-    if (rowsWritten > 0) this.#onWrite(rowsWritten)
+    this.usage.rowsWritten += rowsWritten
     return { raw: () => rows.values(), rowsRead: rows.length, rowsWritten }
   }
 
-  #query(text: string, values: readonly SQLInputValue[] = []): unknown[][] {
-    const statement = this.#statements.get(text) ?? this.#database.prepare(text)
-    this.#statements.set(text, statement)
-    statement.setReturnArrays(true)
-    return statement.all(...values) as unknown as unknown[][]
-  }
-
-  #onWrite(rows: number): void {
-    this.usage.rowsWritten += rows
-    const durableAt = this.#options.time.now + PRODUCTION_RULES.commitMs
-    this.gateOpensAt = Math.max(this.gateOpensAt, durableAt)
-  }
-
   #setAlarm(at: number | null): void {
-    const { time } = this.#options
-    if (this.#alarm !== null) time.cancel(this.#alarm.event)
-    this.#alarm = null
-    this.#onWrite(1)
-    if (at === null) return
-    const event = time.after(at - EPOCH - time.now + PRODUCTION_RULES.alarmDelayMs, () => {
-      this.#alarm = null
-      void this.deliver((instance) => instance.alarm())
-    })
-    this.#alarm = { at, event }
+    this.usage.rowsWritten++
+    this.node.disk.setAlarm(at)
+    this.node.scheduleAlarm()
   }
 }

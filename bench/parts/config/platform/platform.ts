@@ -1,15 +1,23 @@
 /**
- * A model of Cloudflare that runs the real Worker on virtual time, with a root password. CPU time is
- * free, except for the start of an edge isolate.
+ * Runs the real Worker, with a root password, on the simulator's model of Cloudflare. Distances
+ * replace its random network. CPU time is free, except for the start of an edge isolate.
  */
+
 import { PRODUCTION_RULES } from '../../../../packages/server/src/cluster/rules.ts'
 import { MESSAGES_PER_REQUEST, type Usage } from '../../../../src/base/billing.ts'
+import { Loop } from '../../../../test/harness/loop.ts'
+import { EPOCH } from '../../../../test/harness/node.ts'
 import { Prng } from '../../../../test/harness/prng.ts'
+import {
+  cachesOf,
+  scriptAt,
+  WORKER_CONDITIONS,
+  waitUntil,
+} from '../../../../test/sim/deployment/runtime.ts'
+import { VirtualTime } from '../../../../test/sim/deployment/virtual-time.ts'
 import { VOTERS } from '../app.ts'
 import { DurableObject, type MemberInstance, Message, SocketEnd } from './durable-object.ts'
 import { centerOf, type Place, ROUND_TRIPS, type RoundTrip } from './geography.ts'
-import { isolateOf, waitUntil } from './isolate.ts'
-import { Time } from './time.ts'
 
 export const ROOT_PASSWORD = 'correct-horse-9'
 /** How long an isolate can be idle before it is evicted, in milliseconds. This is a guess. */
@@ -18,6 +26,7 @@ export const ISOLATE_IDLE_MS = 300_000
 const EDGE_START_MS = 100
 /** How long a call within a data center takes, in milliseconds. */
 const LOCAL_MS = 3
+const CACHE_MS = { match: LOCAL_MS, put: 10 * LOCAL_MS }
 
 interface WorkerExports {
   readonly default: { fetch(request: Request, env: object, ctx: object): Promise<Response> }
@@ -28,7 +37,7 @@ interface WorkerExports {
   ) => Record<'call' | 'scope' | 'fetch', (...args: unknown[]) => Promise<unknown>>
 }
 
-const startWorker = isolateOf<WorkerExports>('src/worker/index.ts')
+const startWorker = scriptAt('src/worker/index.ts', WORKER_CONDITIONS)<WorkerExports>
 
 export interface PlatformOptions {
   readonly roundTrip?: RoundTrip
@@ -51,7 +60,7 @@ interface StubInit {
 }
 
 export class Platform {
-  readonly time = new Time()
+  readonly time = new VirtualTime(new Loop())
   readonly prng = new Prng(1n, 'platform')
   readonly objects = new Map<string, DurableObject>()
   readonly roundTrip: RoundTrip
@@ -61,7 +70,7 @@ export class Platform {
   /** Returns the error with which a call to an object fails, if it does. */
   fault: (from: 'edge' | 'peer') => Error | null = () => null
   readonly #vars: object
-  readonly #cached = new Map<string, { readonly text: string; readonly headers: Headers }>()
+  readonly #cached = new Map<string, Map<string, string>>()
 
   constructor({ roundTrip, coldStartMs, vars }: PlatformOptions) {
     this.roundTrip = roundTrip ?? ROUND_TRIPS.estimated
@@ -93,8 +102,37 @@ export class Platform {
     }
     const globals = isObject
       ? { fetch, Response: Message, WebSocketPair }
-      : { fetch, caches: { default: this.#cacheIn(sender.place) } }
-    return { time, prng, globals, hold: isObject ? sender.hold : () => () => {} }
+      : { fetch, caches: this.#cachesIn(sender.place) }
+    // A timer keeps its object in memory.
+    const after = (ms: number, fn: () => void) => {
+      const release = isObject ? sender.hold() : () => {}
+      const cancel = time.after(ms, () => {
+        release()
+        fn()
+      })
+      return () => {
+        release()
+        cancel()
+      }
+    }
+    const subtle = new Proxy(crypto.subtle, {
+      get:
+        (real, name) =>
+        (...args: unknown[]) =>
+          time.during(Reflect.get(real, name).apply(real, args)),
+    })
+    const timeout = (ms: number): AbortSignal => {
+      const controller = new AbortController()
+      time.after(ms, () => controller.abort(new DOMException('timed out', 'TimeoutError')))
+      return controller.signal
+    }
+    const signals = {
+      timeout,
+      any: AbortSignal.any,
+      [Symbol.hasInstance]: (value: unknown) => value instanceof AbortSignal,
+    }
+    const now = () => Math.floor(EPOCH + time.now)
+    return { now, after, prng, subtle, globals: { ...globals, AbortSignal: signals } }
   }
 
   /** Returns a service binding for an app on this machine. */
@@ -131,20 +169,10 @@ export class Platform {
     return (await this.#edge(from)).default.fetch(request, this.#env(from), { waitUntil })
   }
 
-  #cacheIn({ colo }: Place): object {
-    return {
-      match: async (url: string) => {
-        await this.time.sleep(LOCAL_MS)
-        const entry = this.#cached.get(colo + url)
-        const text = async () => entry?.text ?? ''
-        return entry && { ...entry, ok: true, text, json: () => text().then(JSON.parse) }
-      },
-      put: async (url: string, response: Response) => {
-        const entry = { text: await response.text(), headers: response.headers }
-        await this.time.sleep(10 * LOCAL_MS)
-        this.#cached.set(colo + url, entry)
-      },
-    }
+  #cachesIn({ colo }: Place): object {
+    const entries = this.#cached.get(colo) ?? new Map()
+    this.#cached.set(colo, entries)
+    return cachesOf(entries, (operation) => this.time.sleep(CACHE_MS[operation]))
   }
 
   #env(from: Sender): object {
@@ -162,26 +190,36 @@ export class Platform {
 
   async #call(from: Sender, to: DurableObject, request: Message): Promise<Message> {
     const oneWayMs = this.roundTrip(from.place, to.place.region) / 2
-    await this.time.sleep(this.#heldMs(from) + Math.ceil(oneWayMs))
+    await this.#travel(from, oneWayMs)
     const error = this.fault(from instanceof DurableObject ? 'peer' : 'edge')
     const response = error ?? (await to.deliver((instance) => instance.fetch(request)))
-    await this.time.sleep(this.#heldMs(to) + Math.floor(oneWayMs))
+    await this.#travel(to, oneWayMs)
     if (response instanceof Error) throw response
     if (response.webSocket && from instanceof DurableObject) response.webSocket.owner = from
     return response
   }
 
-  #heldMs(sender: Sender): number {
-    return sender instanceof DurableObject ? Math.max(0, sender.gateOpensAt - this.time.now) : 0
+  #travel(from: Sender, ms: number): Promise<void> {
+    return from instanceof DurableObject
+      ? new Promise((resolve) => from.send(ms, resolve))
+      : this.time.sleep(ms)
   }
 
   #socketPair(owner: DurableObject): SocketEnd[] {
-    const [client, server] = [new SocketEnd(owner), new SocketEnd(owner)]
+    const [client, server] = [new SocketEnd(this.time, owner), new SocketEnd(this.time, owner)]
     const connect = (from: SocketEnd, to: SocketEnd): void => {
-      from.post = (event) => {
-        const oneWayMs = this.roundTrip(from.owner.place, to.owner.place.region) / 2
-        this.time.after(this.#heldMs(from.owner) + oneWayMs, () => to.receive(event))
-      }
+      const post = (deliver: () => void): void =>
+        from.owner.send(this.roundTrip(from.owner.place, to.owner.place.region) / 2, deliver)
+      from.connect({
+        send(data) {
+          from.bufferedAmount -= data.length
+          post(() => {
+            to.owner.usage.messages++
+            to.receive(data)
+          })
+        },
+        close: () => post(() => to.hangUp(from.closeEvent)),
+      })
     }
     connect(client, server)
     connect(server, client)
