@@ -1,4 +1,5 @@
 /** Helpers for the randomized comparisons with etcd: a seeded PRNG, calls and normalization. */
+import { Prng } from '../harness/prng.ts'
 
 export type Json = Record<string, unknown>
 
@@ -13,15 +14,10 @@ export interface RandomSource {
   bytes(...values: number[]): string
 }
 
-/** Creates a mulberry32 generator, so that a seed reproduces a run. */
+/** Returns seeded helpers that build random requests. */
 export function createRandom(seed: number): RandomSource {
-  let state = seed >>> 0
-  const int = (n: number): number => {
-    state = (state + 0x6d2b79f5) >>> 0
-    let t = Math.imul(state ^ (state >>> 15), state | 1)
-    t ^= t + Math.imul(t ^ (t >>> 7), t | 61)
-    return ((t ^ (t >>> 14)) >>> 0) % n
-  }
+  const prng = new Prng(BigInt(seed), 'requests')
+  const int = (n: number): number => prng.int(n)
   const chance = (percent: number): boolean => int(100) < percent
   return {
     int,

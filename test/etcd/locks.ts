@@ -5,10 +5,12 @@
  * block, some give up and some lose their leases. After each step, the same calls must be pending
  * and the others must have the same responses. The last line of output is "N passed, N failed".
  */
+
 import { request } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { b64 } from '../harness/encoding.ts'
+import { createRandom } from './compare.ts'
 
 const { values, positionals } = parseArgs({
   options: { steps: { type: 'string', default: '150' }, seed: { type: 'string', default: '1' } },
@@ -25,15 +27,7 @@ const QUIET_MS = 60
 const SETTLE_TIMEOUT_MS = 6000
 const SHORT_DEADLINE_MS = 300
 
-let state = Number(values.seed) >>> 0
-/** Returns an integer in [0, n). Uses mulberry32, so that a seed reproduces a run. */
-function int(n: number): number {
-  state = (state + 0x6d2b79f5) >>> 0
-  let t = Math.imul(state ^ (state >>> 15), state | 1)
-  t ^= t + Math.imul(t ^ (t >>> 7), t | 61)
-  return ((t ^ (t >>> 14)) >>> 0) % n
-}
-const chance = (percent: number): boolean => int(100) < percent
+const { int, chance } = createRandom(Number(values.seed))
 
 type Json = Record<string, unknown>
 

@@ -7,10 +7,12 @@
  * group them into messages differently during catch-up. Finally, the test compares keepalives. The
  * last line of output is "N passed, N failed".
  */
+
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { b64 } from '../harness/encoding.ts'
 import { waitFor } from '../harness/processes.ts'
+import { createRandom } from './compare.ts'
 
 const { values, positionals } = parseArgs({
   options: { steps: { type: 'string', default: '600' }, seed: { type: 'string', default: '1' } },
@@ -23,15 +25,7 @@ const QUIET_MS = 500
 /** How long to wait for a message. The final comparison reports any that are missing. */
 const TIMEOUT_MS = 6000
 
-let state = Number(values.seed) >>> 0
-/** Returns an integer in [0, n). Uses mulberry32, so that a seed reproduces a run. */
-function int(n: number): number {
-  state = (state + 0x6d2b79f5) >>> 0
-  let t = Math.imul(state ^ (state >>> 15), state | 1)
-  t ^= t + Math.imul(t ^ (t >>> 7), t | 61)
-  return ((t ^ (t >>> 14)) >>> 0) % n
-}
-const chance = (percent: number): boolean => int(100) < percent
+const { int, chance } = createRandom(Number(values.seed))
 const key = (): string => b64('abcd'.charAt(int(4)) + (chance(50) ? 'xy'.charAt(int(2)) : ''))
 
 type Json = Record<string, unknown>

@@ -19,6 +19,7 @@ import {
   singleChange,
 } from '../../src/raft/index.ts'
 import { logIndex, type MemberId, term } from '../../src/types.ts'
+import { Prng } from '../harness/prng.ts'
 import { confOf, id, showEntry } from './encode.ts'
 import { MemoryStorage } from './memory-storage.ts'
 import { config } from './node.ts'
@@ -84,13 +85,13 @@ export class Chaos {
   private serial = 0
   private partitioned: ReadonlySet<MemberId> = new Set()
   private healed = false
-  private seed: number
+  private readonly prng: Prng
   private readonly oneRound: boolean
 
   constructor(seed: number, counts: Counts) {
-    this.seed = seed
+    this.prng = new Prng(BigInt(seed), 'raft')
     this.counts = counts
-    this.oneRound = this.chance(0.5)
+    this.oneRound = this.prng.chance(0.5)
     const conf = confOf([1, 2, 3])
     for (let n = 1; n <= NODES; n++) {
       const storage = new MemoryStorage()
@@ -119,7 +120,7 @@ export class Chaos {
         electionTicks: 10,
         applied: logIndex(node.applied),
         bootNonce,
-        random: (n) => this.int(n),
+        random: (n) => this.prng.int(n),
         maxAppendBytes: 40,
         maxCommittedBytesPerReady: 60,
         maxUncommittedBytes: 400,
@@ -130,30 +131,14 @@ export class Chaos {
     )
   }
 
-  /** mulberry32 */
-  private int(n: number): number {
-    this.seed = (this.seed + 0x6d2b79f5) | 0
-    let t = Math.imul(this.seed ^ (this.seed >>> 15), 1 | this.seed)
-    t = (t + Math.imul(t ^ (t >>> 7), 61 | t)) ^ t
-    return Math.floor((((t ^ (t >>> 14)) >>> 0) / 4294967296) * n)
-  }
-  private chance(p: number): boolean {
-    return this.int(1_000_000) < p * 1_000_000
-  }
-  private pick<T>(list: readonly T[]): T {
-    const item = list[this.int(list.length)]
-    if (item === undefined) throw new Error('cannot pick from an empty list')
-    return item
-  }
-
   run(steps: number): void {
     for (let i = 0; i < steps; i++) this.step()
     this.heal()
   }
 
   private step(): void {
-    const node = this.pick(this.nodes)
-    const roll = this.int(100)
+    const node = this.prng.pick(this.nodes)
+    const roll = this.prng.int(100)
     if (roll < 45) this.deliver()
     else if (roll < 72) node.raft.tick()
     else if (roll < 84) this.propose(node)
@@ -170,17 +155,17 @@ export class Chaos {
   }
 
   private report(node: Node): void {
-    const peer = this.pick(this.nodes).id
-    if (this.chance(0.5)) node.raft.reportUnreachable(peer)
-    else node.raft.reportSnapshot(peer, this.chance(0.5))
+    const peer = this.prng.pick(this.nodes).id
+    if (this.prng.chance(0.5)) node.raft.reportUnreachable(peer)
+    else node.raft.reportSnapshot(peer, this.prng.chance(0.5))
   }
 
   private deliver(): void {
-    for (let i = this.int(6); i >= 0 && this.inFlight.length > 0; i--) {
+    for (let i = this.prng.int(6); i >= 0 && this.inFlight.length > 0; i--) {
       // Deliver in order most of the time.
-      const at = this.chance(0.8) ? 0 : this.int(this.inFlight.length)
+      const at = this.prng.chance(0.8) ? 0 : this.prng.int(this.inFlight.length)
       if (at > 0) this.counts.reordered++
-      const m = this.chance(0.04) ? this.inFlight[at] : this.inFlight.splice(at, 1)[0]
+      const m = this.prng.chance(0.04) ? this.inFlight[at] : this.inFlight.splice(at, 1)[0]
       if (m !== undefined) this.receive(m)
     }
   }
@@ -195,11 +180,11 @@ export class Chaos {
   private send(m: Message): void {
     if (m.type === MessageType.Snap) this.counts.snapshotsSent++
     if (!this.healed) {
-      if (this.partitioned.has(m.from) !== this.partitioned.has(m.to) || this.chance(0.06)) {
+      if (this.partitioned.has(m.from) !== this.partitioned.has(m.to) || this.prng.chance(0.06)) {
         this.counts.lost++
         return
       }
-      if (this.chance(0.04)) {
+      if (this.prng.chance(0.04)) {
         this.counts.duplicated++
         this.inFlight.push(m)
       }
@@ -214,7 +199,7 @@ export class Chaos {
     while (node.raft.hasReady()) {
       const before = node.storage.lastIndex()
       const rd = node.raft.ready()
-      if (!this.healed && this.chance(0.004)) {
+      if (!this.healed && this.prng.chance(0.004)) {
         this.crash(node, 'crashesBeforeWrite')
         continue
       }
@@ -223,7 +208,7 @@ export class Chaos {
       for (const e of rd.committedEntries) this.apply(node, e)
       for (const r of rd.readStates)
         this.readConfirmed(new TextDecoder().decode(r.context), r.index)
-      if (!this.healed && this.chance(0.004)) {
+      if (!this.healed && this.prng.chance(0.004)) {
         this.crash(node, 'crashesAfterWrite')
         continue
       }
@@ -351,7 +336,7 @@ export class Chaos {
   }
 
   private propose(node: Node): void {
-    const data = Array.from({ length: 1 + this.int(3) }, () =>
+    const data = Array.from({ length: 1 + this.prng.int(3) }, () =>
       new TextEncoder().encode(`p${++this.serial}`),
     )
     if (node.raft.propose(data) === null) this.counts.proposals++
@@ -360,8 +345,8 @@ export class Chaos {
 
   private read(node: Node): void {
     // Occasionally retry a read with its original context.
-    const old = this.pick([...this.reads.keys(), ''])
-    const context = old !== '' && this.chance(0.3) ? old : `r${++this.serial}`
+    const old = this.prng.pick([...this.reads.keys(), ''])
+    const context = old !== '' && this.prng.chance(0.3) ? old : `r${++this.serial}`
     if (!this.reads.has(context)) this.reads.set(context, this.maxCommit)
     if (node.raft.readIndex(new TextEncoder().encode(context)) === null)
       this.counts.readsRequested++
@@ -379,25 +364,25 @@ export class Chaos {
   private partition(): void {
     this.counts.partitions++
     this.partitioned = new Set(
-      this.chance(0.5) ? [] : this.nodes.filter(() => this.chance(0.4)).map((n) => n.id),
+      this.prng.chance(0.5) ? [] : this.nodes.filter(() => this.prng.chance(0.4)).map((n) => n.id),
     )
   }
 
   private compact(node: Node): void {
     if (node.applied > node.storage.firstIndex()) {
       this.counts.compactions++
-      node.storage.compact(logIndex(node.applied - this.int(2)))
+      node.storage.compact(logIndex(node.applied - this.prng.int(2)))
       this.saveSnapshot(node)
     }
   }
 
   private transfer(node: Node): void {
     this.counts.transfers++
-    node.raft.transferLeadership(this.pick(this.nodes).id)
+    node.raft.transferLeadership(this.prng.pick(this.nodes).id)
   }
 
   private campaign(node: Node): void {
-    const force = this.chance(0.5)
+    const force = this.prng.chance(0.5)
     if (force) this.counts.forced++
     node.raft.campaign({ force })
   }
@@ -405,13 +390,13 @@ export class Chaos {
   private proposeConfChange(node: Node): void {
     const { role, conf } = node.raft.status()
     if (role !== Role.Leader) return
-    const type = this.pick([
+    const type = this.prng.pick([
       ConfChangeType.AddNode,
       ConfChangeType.AddNode,
       ConfChangeType.RemoveNode,
       ConfChangeType.AddLearner,
     ])
-    const member = this.pick(this.nodes).id
+    const member = this.prng.pick(this.nodes).id
     // Keep at least three voters, so that the changes are always valid.
     const losesVoter = type !== ConfChangeType.AddNode && conf.voters.includes(member)
     if (losesVoter && conf.voters.length <= 3) return

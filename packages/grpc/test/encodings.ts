@@ -1,5 +1,7 @@
 /** Generates protobuf messages of etcd's API in valid but unusual encodings. */
+
 import { type Field, Kind, type MessageName, message } from '../../../src/proto/json/schema.ts'
+import { Prng } from '../../../test/harness/prng.ts'
 
 const [VARINT, FIXED64, BYTES, START_GROUP, END_GROUP, FIXED32] = [0, 1, 2, 3, 4, 5]
 
@@ -17,16 +19,15 @@ export function levelFor(n: number): Level {
 }
 
 export class Encodings {
-  #state: number
+  readonly #prng: Prng
 
   constructor(seed: number) {
-    this.#state = seed
+    this.#prng = new Prng(BigInt(seed), 'encodings')
   }
 
   /** Returns a pseudo-random integer from 0 to `limit - 1`. */
   below(limit: number): number {
-    this.#state = (Math.imul(this.#state, 1_664_525) + 1_013_904_223) >>> 0
-    return Math.floor((this.#state / 2 ** 32) * limit)
+    return this.#prng.int(limit)
   }
 
   /** Generates a message with padded varints, unknown fields and shuffled field order. */
