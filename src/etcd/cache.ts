@@ -1,8 +1,8 @@
 /** The `quorate_cache` extension of Range, with which a client fills or revalidates a cache. */
 import { concat } from '../base/bytes.ts'
 import type { RangeCopy } from '../mvcc/model/types.ts'
-import { BYTES, ReverseWriter, VARINT, WireReader } from '../proto/wire.ts'
-import { forEachField } from './requests.ts'
+import { BYTES, ReverseWriter, WireReader } from '../proto/wire.ts'
+import { clamp, decode } from './codec.ts'
 
 /** The extension's field number in both RangeRequest and RangeResponse. */
 const CACHE_FIELD = 100
@@ -22,15 +22,8 @@ export function decodeCachedCopy(request: Uint8Array): CachedCopy | null {
     else r.skip(tag & 7)
   }
   if (message === null) return null
-  const copy = { cluster: 0n, revision: 0, count: 0 }
-  forEachField(message, (tag, r) => {
-    if (tag === ((1 << 3) | VARINT)) copy.cluster = BigInt.asUintN(64, r.int64())
-    else if (tag === ((2 << 3) | VARINT)) copy.revision = r.int64Clamped()
-    else if (tag === ((3 << 3) | VARINT)) copy.count = r.int64Clamped()
-    else return false
-    return true
-  })
-  return copy
+  const { clusterId, revision, count } = decode('CachedCopy', message)
+  return { cluster: clusterId, revision: clamp(revision), count: clamp(count) }
 }
 
 /** Appends the extension to an encoded RangeResponse. */

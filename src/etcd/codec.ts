@@ -1,6 +1,6 @@
 /**
- * Encodes and decodes etcd's messages by field name, using the same table as the JSON codec. Keys,
- * leases and watches have faster, hand-written codecs in requests.ts, responses.ts and watch.ts.
+ * Encodes and decodes etcd's messages by field name, using the same table as the JSON codec. The
+ * busiest messages have faster, hand-written codecs in requests.ts, responses.ts and watch.ts.
  */
 import { EMPTY } from '../base/bytes.ts'
 import type { MessageName, Messages } from '../proto/generated/etcd-schema.ts'
@@ -10,7 +10,7 @@ import { BYTES, ReverseWriter, VARINT, WireReader } from '../proto/wire.ts'
 export type { Messages }
 
 /** A value to encode. Any field may be absent or null, and a 64-bit integer may be a number. */
-type Input<T> = T extends bigint
+export type Input<T> = T extends bigint
   ? bigint | number
   : T extends Uint8Array | string | number | boolean
     ? T
@@ -59,6 +59,11 @@ export function decode<N extends MessageName>(name: N, bytes: Uint8Array): Messa
     else r.skip(tag & 7)
   }
   return values as Messages[N]
+}
+
+/** Converts a decoded integer to a number, clamped to the safe integer range. */
+export function clamp(n: bigint): number {
+  return Math.max(-Number.MAX_SAFE_INTEGER, Math.min(Number.MAX_SAFE_INTEGER, Number(n)))
 }
 
 function wireTypeOf({ kind }: Field): number {

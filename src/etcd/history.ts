@@ -6,14 +6,10 @@ import type {
   RollbackRequest,
   RollbackResponse,
 } from '../mvcc/model/types.ts'
-import { decode, encode } from './codec.ts'
+import { clamp, decode, encode } from './codec.ts'
 import type { Header } from './responses.ts'
 
 const encoder = new TextEncoder()
-
-function clamp(n: bigint): number {
-  return Math.max(-Number.MAX_SAFE_INTEGER, Math.min(Number.MAX_SAFE_INTEGER, Number(n)))
-}
 
 export function decodeHistory(
   body: Uint8Array,

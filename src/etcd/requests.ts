@@ -22,6 +22,7 @@ import { CompareTarget } from '../mvcc/model/types.ts'
 import { BYTES, malformed, VARINT, WireReader } from '../proto/wire.ts'
 import type { LeaseId } from '../types.ts'
 import { leaseId, NO_LEASE } from '../types.ts'
+import { clamp, decode } from './codec.ts'
 
 /** The maximum nesting depth of transactions, implied by etcd's limit of 128 operations. */
 const MAX_TXN_DEPTH = 128
@@ -154,7 +155,7 @@ function readDeleteRange(r: WireReader, end: number): DeleteRangeRequest {
 }
 
 /** Maps each compare target to the oneof field that holds its operand. */
-export const OPERAND_FIELD: Readonly<Record<number, number>> = {
+const OPERAND_FIELD: Readonly<Record<number, number>> = {
   [CompareTarget.Version]: 4,
   [CompareTarget.Create]: 5,
   [CompareTarget.Mod]: 6,
@@ -267,60 +268,23 @@ export function decodeTxn(message: Uint8Array): TxnRequest {
   return readTxn(new WireReader(message), message.length, 0)
 }
 
-/** Calls `field` for each field, and skips the field if it returns false. */
-export function forEachField(
-  message: Uint8Array,
-  field: (tag: number, r: WireReader) => boolean,
-): void {
-  const r = new WireReader(message)
-  while (!r.done) {
-    const tag = r.tag()
-    if (!field(tag, r)) r.skip(tag & 7)
-  }
-}
-
 export function decodeCompaction(message: Uint8Array): CompactionRequest {
-  let revision = 0
-  let physical = false
-  forEachField(message, (tag, r) => {
-    if (tag === ((1 << 3) | VARINT)) revision = r.int64Clamped()
-    else if (tag === ((2 << 3) | VARINT)) physical = r.bool()
-    else return false
-    return true
-  })
-  return { kind: 'compaction', revision, physical }
+  const { revision, physical } = decode('CompactionRequest', message)
+  return { kind: 'compaction', revision: clamp(revision), physical }
 }
 
 /** Decodes a grant without validating its TTL. An ID of 0 lets the server choose the ID. */
 export function decodeLeaseGrant(message: Uint8Array): LeaseGrantRequest {
-  let id: LeaseId = NO_LEASE
-  let ttl = 0
-  forEachField(message, (tag, r) => {
-    if (tag === ((1 << 3) | VARINT)) ttl = r.int64Clamped()
-    else if (tag === ((2 << 3) | VARINT)) id = readLease(r)
-    else return false
-    return true
-  })
-  return { kind: 'leaseGrant', id, ttl }
-}
-
-/** Decodes any message whose only field is a lease ID in field 1. */
-function decodeId(message: Uint8Array): LeaseId {
-  let id: LeaseId = NO_LEASE
-  forEachField(message, (tag, r) => {
-    if (tag !== ((1 << 3) | VARINT)) return false
-    id = readLease(r)
-    return true
-  })
-  return id
+  const { ID, TTL } = decode('LeaseGrantRequest', message)
+  return { kind: 'leaseGrant', id: leaseId(ID), ttl: clamp(TTL) }
 }
 
 export function decodeLeaseRevoke(message: Uint8Array): LeaseRevokeRequest {
-  return { kind: 'leaseRevoke', id: decodeId(message) }
+  return { kind: 'leaseRevoke', id: leaseId(decode('LeaseRevokeRequest', message).ID) }
 }
 
 export function decodeLeaseKeepAlive(message: Uint8Array): LeaseId {
-  return decodeId(message)
+  return leaseId(decode('LeaseKeepAliveRequest', message).ID)
 }
 
 export interface LeaseTimeToLiveRequest {
@@ -330,35 +294,16 @@ export interface LeaseTimeToLiveRequest {
 }
 
 export function decodeLeaseTimeToLive(message: Uint8Array): LeaseTimeToLiveRequest {
-  let id: LeaseId = NO_LEASE
-  let keys = false
-  forEachField(message, (tag, r) => {
-    if (tag === ((1 << 3) | VARINT)) id = readLease(r)
-    else if (tag === ((2 << 3) | VARINT)) keys = r.bool()
-    else return false
-    return true
-  })
-  return { id, keys }
+  const { ID, keys } = decode('LeaseTimeToLiveRequest', message)
+  return { id: leaseId(ID), keys }
 }
 
 /** Returns the revision to hash at. A value ≤ 0 means the latest. */
 export function decodeHashKV(message: Uint8Array): number {
-  let revision = 0
-  forEachField(message, (tag, r) => {
-    if (tag !== ((1 << 3) | VARINT)) return false
-    revision = r.int64Clamped()
-    return true
-  })
-  return revision
+  return clamp(decode('HashKVRequest', message).revision)
 }
 
 /** Returns the request's `linearizable` flag. */
 export function decodeMemberList(message: Uint8Array): boolean {
-  let linearizable = false
-  forEachField(message, (tag, r) => {
-    if (tag !== ((1 << 3) | VARINT)) return false
-    linearizable = r.bool()
-    return true
-  })
-  return linearizable
+  return decode('MemberListRequest', message).linearizable
 }

@@ -154,36 +154,19 @@ export function encodeTxnResponse(h: Header, response: TxnResponse): Uint8Array 
 }
 
 /** Encodes a response that has only a header. */
-function encodeHeader(h: Header): Uint8Array {
+export function encodeHeaderResponse(h: Header): Uint8Array {
   const w = new ReverseWriter(64)
   writeHeader(w, h)
   return w.finish()
 }
 
-export function encodeCompactionResponse(h: Header): Uint8Array {
-  return encodeHeader(h)
-}
-
-export function encodeLeaseRevokeResponse(h: Header): Uint8Array {
-  return encodeHeader(h)
-}
-
-/** Encodes a grant or keepalive response. Both use the same fields for the ID and the TTL. */
-function encodeLease(h: Header, id: LeaseId, ttl: number): Uint8Array {
+/** Encodes a grant or keepalive response. A TTL of 0 means that the lease does not exist. */
+export function encodeLeaseResponse(h: Header, id: LeaseId, ttl: number): Uint8Array {
   const w = new ReverseWriter(96)
   w.number(3, ttl)
   w.bigint(2, id)
   writeHeader(w, h)
   return w.finish()
-}
-
-export function encodeLeaseGrantResponse(h: Header, id: LeaseId, ttl: number): Uint8Array {
-  return encodeLease(h, id, ttl)
-}
-
-/** A TTL of 0 means that the lease does not exist. */
-export function encodeLeaseKeepAliveResponse(h: Header, id: LeaseId, ttl: number): Uint8Array {
-  return encodeLease(h, id, ttl)
 }
 
 /** Avoids an object per lease, because there may be hundreds of thousands. */

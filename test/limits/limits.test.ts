@@ -5,7 +5,7 @@
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { parseLimits, renderPage } from '../../scripts/limits.ts'
-import * as convert from '../../src/etcd/convert.ts'
+import { encode } from '../../src/etcd/codec.ts'
 import * as limits from '../../src/limits.ts'
 import { rangeRequest } from '../../src/mvcc/index.ts'
 import { quorate } from '../../src/proto/generated/member.js'
@@ -235,7 +235,8 @@ describe('limit boundaries', () => {
     const { m1 } = cluster
     const readAhead = (): { code?: number | null; message?: string | null } | null => {
       let result: { code?: number | null; message?: string | null } | null = null
-      const body = convert.encodeRangeRequest(
+      const body = encode(
+        'RangeRequest',
         rangeRequest({ key: new Uint8Array([97]), serializable: true }),
       )
       m1.instance.calls(
@@ -255,7 +256,8 @@ describe('limit boundaries', () => {
     })
     m1.put('a', '1')
     let at = -1
-    const body = convert.encodeRangeRequest(
+    const body = encode(
+      'RangeRequest',
       rangeRequest({ key: new Uint8Array([97]), serializable: true }),
     )
     m1.instance.calls(

@@ -1,5 +1,6 @@
 import Long from 'long'
 import { describe, expect, it } from 'vitest'
+import { encode } from '../../src/etcd/codec.ts'
 import * as convert from '../../src/etcd/convert.ts'
 import type {
   Compare,
@@ -155,24 +156,30 @@ const expectSame = (a: unknown, b: unknown) => expect(plain(a)).toEqual(plain(b)
 
 describe('requests', () => {
   it.each([
-    ['put', put, etcd.PutRequest, convert.decodePut, convert.encodePutRequest],
-    ['range', range, etcd.RangeRequest, convert.decodeRange, convert.encodeRangeRequest],
+    ['put', put, etcd.PutRequest, convert.decodePut, (op: never) => encode('PutRequest', op)],
+    [
+      'range',
+      range,
+      etcd.RangeRequest,
+      convert.decodeRange,
+      (op: never) => encode('RangeRequest', op),
+    ],
     [
       'deleteRange',
       deleteRange,
       etcd.DeleteRangeRequest,
       convert.decodeDeleteRange,
-      convert.encodeDeleteRangeRequest,
+      (op: never) => encode('DeleteRangeRequest', op),
     ],
     ['txn', txn, etcd.TxnRequest, convert.decodeTxn, convert.encodeTxnRequest],
   ])(
     'a %s round-trips between our codec and the generated code',
-    (_, arbitrary, Type, decode, encode) => {
+    (_, arbitrary, Type, decode, encodeOp) => {
       fc.assert(
         fc.property(arbitrary as fc.Arbitrary<RequestOp>, (op) => {
           const theirs = Type.encode(properties(op) as never).finish()
           expectSame(decode(theirs), op)
-          const ours = encode(op as never)
+          const ours = encodeOp(op as never)
           expectSame(decode(ours), op)
           expectSame(decode(Type.encode(Type.decode(ours) as never).finish()), op)
         }),
@@ -245,9 +252,7 @@ describe('requests', () => {
       },
     )
     expectSame(
-      convert.decodeCompaction(
-        convert.encodeCompactionRequest({ kind: 'compaction', revision: -5, physical: false }),
-      ),
+      convert.decodeCompaction(encode('CompactionRequest', { revision: -5, physical: false })),
       {
         kind: 'compaction',
         revision: -5,
@@ -412,13 +417,13 @@ describe('responses', () => {
           expect(withoutDefaults(strings(plain(read)))).toEqual(
             withoutDefaults(strings({ header: plain(h), ...(plain(want) as object) })),
           )
-        check(etcd.CompactionResponse.decode(convert.encodeCompactionResponse(h)), {})
-        check(etcd.LeaseRevokeResponse.decode(convert.encodeLeaseRevokeResponse(h)), {})
-        check(etcd.LeaseGrantResponse.decode(convert.encodeLeaseGrantResponse(h, id, n)), {
+        check(etcd.CompactionResponse.decode(convert.encodeHeaderResponse(h)), {})
+        check(etcd.LeaseRevokeResponse.decode(convert.encodeHeaderResponse(h)), {})
+        check(etcd.LeaseGrantResponse.decode(convert.encodeLeaseResponse(h, id, n)), {
           ID: id,
           TTL: n,
         })
-        check(etcd.LeaseKeepAliveResponse.decode(convert.encodeLeaseKeepAliveResponse(h, id, n)), {
+        check(etcd.LeaseKeepAliveResponse.decode(convert.encodeLeaseResponse(h, id, n)), {
           ID: id,
           TTL: n,
         })

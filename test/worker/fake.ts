@@ -62,11 +62,7 @@ export function healthy(call: ClientCall): CallResponse {
       }
     case Method.LEASE_KEEP_ALIVE:
       return {
-        body: convert.encodeLeaseKeepAliveResponse(
-          header,
-          convert.decodeLeaseKeepAlive(call.body),
-          60,
-        ),
+        body: convert.encodeLeaseResponse(header, convert.decodeLeaseKeepAlive(call.body), 60),
       }
     case Method.LEASE_KEEP_ALIVES: {
       const messages = Keepalives.decode(call.body).messages.map(

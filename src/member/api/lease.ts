@@ -111,7 +111,7 @@ export class LeaseCalls {
   #renew(id: LeaseId, call: IncomingCall, reply: Reply): void {
     this.#requestFromLeader(id, true, call, reply, ({ ttl, revision: at }) => {
       const header = this.#context.header(revision(at))
-      reply({ body: convert.encodeLeaseKeepAliveResponse(header, id, ttl) })
+      reply({ body: convert.encodeLeaseResponse(header, id, ttl) })
     })
   }
 

@@ -219,14 +219,14 @@ export function encodeResponse(header: Header, response: WriteResponse | null): 
     case 'rollback':
       return encodeRollbackResponse(header, response)
     case 'leaseGrant':
-      return convert.encodeLeaseGrantResponse(header, response.id, response.ttl)
+      return convert.encodeLeaseResponse(header, response.id, response.ttl)
     case 'leaseRevoke':
-      return convert.encodeLeaseRevokeResponse(header)
+      return convert.encodeHeaderResponse(header)
     case 'auth':
       // The responses to the other auth writes have only the header.
       return encode('AuthenticateResponse', { header, token: response.token })
     default:
-      return convert.encodeCompactionResponse(header)
+      return convert.encodeHeaderResponse(header)
   }
 }
 

@@ -4,7 +4,7 @@
  * rearmed, which lets an idle cluster sleep.
  */
 
-import { encodeCompactionRequest } from '../../etcd/convert.ts'
+import { encode } from '../../etcd/codec.ts'
 import {
   COMPACTION_PERIOD_MS,
   COMPACTION_REVISION_MS,
@@ -213,7 +213,7 @@ export class AutoCompact {
     host.log('info', 'auto compaction', { revision: to })
     const write = internalWrite(random, {
       method: quorate.member.Method.COMPACT,
-      body: encodeCompactionRequest(request),
+      body: encode('CompactionRequest', request),
       request,
       deadline: Number.POSITIVE_INFINITY,
       reply: () => {

@@ -2,6 +2,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { ANONYMOUS_ACCOUNT } from '../../../src/base/accounts.ts'
 import { CallServer } from '../../../src/durable/call-server.ts'
+import { encode } from '../../../src/etcd/codec.ts'
 import * as convert from '../../../src/etcd/convert.ts'
 import {
   MAX_SLICES_PER_TURN,
@@ -164,11 +165,11 @@ describe('when memory is short', () => {
     m1.put('small', 'v')
     const responses = [
       callMember(
-        callOf(Method.RANGE, convert.encodeRangeRequest(rangeRequest({ key: bytes('small') }))),
+        callOf(Method.RANGE, encode('RangeRequest', rangeRequest({ key: bytes('small') }))),
       ),
       callMember(txnCall(txn(rangeRequest({ key: bytes('small') })))),
-      callMember(callOf(Method.RANGE, convert.encodeRangeRequest({ ...ALL, countOnly: true }))),
-      callMember(callOf(Method.PUT, convert.encodePutRequest(put('small', 'w', true)))),
+      callMember(callOf(Method.RANGE, encode('RangeRequest', { ...ALL, countOnly: true }))),
+      callMember(callOf(Method.PUT, encode('PutRequest', put('small', 'w', true)))),
       callMember(callOf(Method.MEMBER_LIST, EMPTY)),
     ]
     cluster.run(50)
@@ -189,11 +190,11 @@ describe('when memory is short', () => {
     ['a transaction of ranges', () => txnCall(txn(ALL))],
     [
       'a range that cannot be paginated',
-      () => callOf(Method.RANGE, convert.encodeRangeRequest({ ...ALL, minModRevision: 1 })),
+      () => callOf(Method.RANGE, encode('RangeRequest', { ...ALL, minModRevision: 1 })),
     ],
     [
       'a single large key',
-      () => callOf(Method.RANGE, convert.encodeRangeRequest(rangeRequest({ key: bytes('k01') }))),
+      () => callOf(Method.RANGE, encode('RangeRequest', rangeRequest({ key: bytes('k01') }))),
     ],
     [
       'a long lease list',
@@ -238,7 +239,7 @@ describe('when memory is short', () => {
 
   test('a paginated range starts immediately with a short first page that has no large values', () => {
     m1.fillMemory()
-    const pending = callMember(callOf(Method.RANGE, convert.encodeRangeRequest(ALL)))
+    const pending = callMember(callOf(Method.RANGE, encode('RangeRequest', ALL)))
     cluster.run(50)
     const page = etcd.RangeResponse.decode(pending.response?.body ?? EMPTY)
     expect([pending.response?.code ?? 0, Number(page.count), page.kvs.length]).toEqual([0, KEYS, 0])
@@ -255,17 +256,10 @@ describe('when memory is short', () => {
   const writes: [string, () => quorate.member.ICall][] = [
     ['a transaction that writes and reads', () => txnCall(txn(put('other', 'v'), ALL))],
     ['a nested transaction', () => txnCall(txn(txn(put('other', 'v'), ALL)))],
-    [
-      'a put with prev_kv',
-      () => callOf(Method.PUT, convert.encodePutRequest(put('k00', 'v', true))),
-    ],
+    ['a put with prev_kv', () => callOf(Method.PUT, encode('PutRequest', put('k00', 'v', true)))],
     [
       'a delete with prev_kv',
-      () =>
-        callOf(
-          Method.DELETE_RANGE,
-          convert.encodeDeleteRangeRequest({ ...ALL, kind: 'deleteRange', prevKv: true }),
-        ),
+      () => callOf(Method.DELETE_RANGE, encode('DeleteRangeRequest', { ...ALL, prevKv: true })),
     ],
   ]
 
@@ -308,7 +302,7 @@ describe('when memory is short', () => {
 describe('many concurrent large ranges', () => {
   const all = { ...ALL, serializable: true }
   const range = (request = { ...all, minModRevision: 1 }): quorate.member.ICall =>
-    callOf(Method.RANGE, convert.encodeRangeRequest(request), 60_000)
+    callOf(Method.RANGE, encode('RangeRequest', request), 60_000)
   /** Sends all calls in one turn. The returned array collects their indexes as they complete. */
   const callAll = (calls: readonly quorate.member.ICall[]): number[] => {
     const completed: number[] = []
@@ -326,7 +320,7 @@ describe('many concurrent large ranges', () => {
   test('start over several turns if they are not paginated, and do not delay small reads', () => {
     const small = callOf(
       Method.RANGE,
-      convert.encodeRangeRequest(rangeRequest({ key: bytes('none'), serializable: true })),
+      encode('RangeRequest', rangeRequest({ key: bytes('none'), serializable: true })),
     )
     const completed = callAll([...Array.from({ length: 24 }, () => range()), small])
     expect(completed).toContain(24)
@@ -405,7 +399,7 @@ test('a user whose share is used up by small responses can still write', () => {
     memory.open(ANONYMOUS_ACCOUNT),
   ).filter((reservation) => reservation.tryResize(1024))
   const pending = callMember(
-    callOf(Method.RANGE, convert.encodeRangeRequest(rangeRequest({ key: bytes('small') }))),
+    callOf(Method.RANGE, encode('RangeRequest', rangeRequest({ key: bytes('small') }))),
   )
   const lease = { kind: 'leaseGrant', id: leaseId(7n), ttl: 60 } as const
   const granted = callMember(callOf(Method.LEASE_GRANT, convert.encodeLeaseGrantRequest(lease)))

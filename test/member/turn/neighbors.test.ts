@@ -1,6 +1,6 @@
 /** Small calls on a member that is also running long reads. */
 import { afterEach, expect, test, vi } from 'vitest'
-import { encodeRangeRequest } from '../../../src/etcd/convert.ts'
+import { encode } from '../../../src/etcd/codec.ts'
 import { rangeRequest } from '../../../src/mvcc/index.ts'
 import { SortOrder, SortTarget } from '../../../src/mvcc/model/types.ts'
 import { Cluster } from '../../harness/cluster.ts'
@@ -18,7 +18,8 @@ vi.mock('../../../src/limits.ts', async (original) => ({
 const KEYS = 2000
 const SORTED_RANGE = {
   method: Method.RANGE,
-  body: encodeRangeRequest(
+  body: encode(
+    'RangeRequest',
     rangeRequest({
       key: bytes('k'),
       rangeEnd: bytes('l'),

@@ -6,6 +6,7 @@
 // @module-tag slow
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { CallServer } from '../../../src/durable/call-server.ts'
+import { encode } from '../../../src/etcd/codec.ts'
 import * as convert from '../../../src/etcd/convert.ts'
 import {
   LONG_READ_MS,
@@ -116,8 +117,7 @@ function call(
   return callMember(clusterClient(target, fake.caller), request, clientTimeoutMs > 0)
 }
 
-const sendPut = (key: string) =>
-  call(Method.PUT, convert.encodePutRequest(put(key)), { write: true })
+const sendPut = (key: string) => call(Method.PUT, encode('PutRequest', put(key)), { write: true })
 const sendHashKV = (revision: number, clientTimeoutMs = 0) =>
   call(
     Method.HASH_KV,
@@ -125,17 +125,11 @@ const sendHashKV = (revision: number, clientTimeoutMs = 0) =>
     { ownMs: clientTimeoutMs },
   )
 const deleteAll = () =>
-  call(
-    Method.DELETE_RANGE,
-    convert.encodeDeleteRangeRequest({ kind: 'deleteRange', ...ALL, prevKv: false }),
-    { write: true },
-  )
+  call(Method.DELETE_RANGE, encode('DeleteRangeRequest', { ...ALL, prevKv: false }), {
+    write: true,
+  })
 const sendCompact = (revision: number) =>
-  call(
-    Method.COMPACT,
-    convert.encodeCompactionRequest({ kind: 'compaction', revision, physical: true }),
-    { write: true },
-  )
+  call(Method.COMPACT, encode('CompactionRequest', { revision, physical: true }), { write: true })
 
 let driver: Promise<void> | null = null
 let waiting = 0
@@ -236,7 +230,7 @@ describe('long-running calls complete without timing out', () => {
   test('a range that sorts all keys, without a retry', async () => {
     fill()
     const order = { sortTarget: SortTarget.Value, sortOrder: SortOrder.Descend, limit: 1 }
-    const body = convert.encodeRangeRequest(rangeRequest({ ...ALL, ...order }))
+    const body = encode('RangeRequest', rangeRequest({ ...ALL, ...order }))
     const { response, ms } = await runToCompletion(call(Method.RANGE, body))
     expect(statusText(response)).toBe(OK)
     // This exceeds the time after which an unresponsive member would be failed over.
@@ -250,7 +244,7 @@ describe('long-running calls complete without timing out', () => {
     m1.node.serviceTimeMs = 1500
     const deletion = runToCompletion(deleteAll())
     const behind = runToCompletion(sendPut('behind'))
-    const body = convert.encodeRangeRequest(rangeRequest({ key: Buffer.from('key/000000') }))
+    const body = encode('RangeRequest', rangeRequest({ key: Buffer.from('key/000000') }))
     const read = await runToCompletion(call(Method.RANGE, body))
     expect(toNumber(etcd.RangeResponse.decode(read.response.body ?? EMPTY).count)).toBe(1)
     expect(read.ms).toBeLessThan(5000)

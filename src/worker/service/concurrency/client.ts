@@ -134,7 +134,7 @@ export class ConcurrencyClient {
   }
 
   async range(request: RangeRequest): Promise<Messages['RangeResponse']> {
-    const body = convert.encodeRangeRequest(request)
+    const body = encode('RangeRequest', request)
     return decode('RangeResponse', await this.#call(Method.RANGE, body, false))
   }
 
@@ -146,7 +146,7 @@ export class ConcurrencyClient {
 
   /** Deletes a key and returns the response header. */
   async delete(key: Uint8Array): Promise<Header> {
-    const body = convert.encodeDeleteRangeRequest(deleteRequest(key))
+    const body = encode('DeleteRangeRequest', deleteRequest(key))
     try {
       checkDeleteRange(body)
     } catch (e) {
