@@ -18,7 +18,7 @@ import { AS_ADMIN } from '../context/context.ts'
 import type { MemberClient, Target } from '../context/contract.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
-import { httpErrorResponse, jsonResponse } from '../http/response.ts'
+import { jsonResponse } from '../http/response.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
 import type { JwtEnv } from '../identity/jwt.ts'
 import { log } from '../logging/log.ts'
@@ -193,35 +193,30 @@ export function retentionCount({ QUORATE_BACKUP_KEEP: keep = '' }: BackupsEnv): 
 export async function backupNow<E extends BackupsEnv & JwtEnv & GateEnv>(
   context: RequestContext<E>,
 ): Promise<Response> {
-  try {
-    const { QUORATE_ROOT_PASSWORD: password = '' } = context.env
-    const byDeploymentAdmin = password !== '' && (await presentsRootPassword(context, password))
-    const options = byDeploymentAdmin ? AS_ADMIN : await readCallOptions(context)
-    const { cluster } = context.target
-    const clientFor = (member: string | null) => context.ports.client({ cluster, member }, context)
-    // Every access to the bucket is billed, so the caller is checked first.
-    await checkMayBackUp(clientFor(null), options)
-    // Without a root password, the deployment's admin is the default cluster's root, or anyone if
-    // auth is disabled.
-    const hasIdentity = options.token !== null || options.verified !== null
-    const byClusterAdmin =
-      !byDeploymentAdmin && (context.authRequired || (hasIdentity && cluster !== DEFAULT_CLUSTER))
-    const keep = retentionCount(context.env)
-    const bucket = backupBucket(context.env)
-    const result = await backUp(bucket, clientFor, cluster, {
-      options,
-      keep,
-      now: new Date(),
-      memory: context.memory,
-      byClusterAdmin,
-    })
-    if (cluster === DEFAULT_CLUSTER && !byClusterAdmin)
-      await backUpClusterList(bucket, clientFor(null), result)
-    return jsonResponse({ cluster, ...result })
-  } catch (e) {
-    if (e instanceof EtcdError) return httpErrorResponse(e)
-    throw e
-  }
+  const { QUORATE_ROOT_PASSWORD: password = '' } = context.env
+  const byDeploymentAdmin = password !== '' && (await presentsRootPassword(context, password))
+  const options = byDeploymentAdmin ? AS_ADMIN : await readCallOptions(context)
+  const { cluster } = context.target
+  const clientFor = (member: string | null) => context.ports.client({ cluster, member }, context)
+  // Every access to the bucket is billed, so the caller is checked first.
+  await checkMayBackUp(clientFor(null), options)
+  // Without a root password, the deployment's admin is the default cluster's root, or anyone if
+  // auth is disabled.
+  const hasIdentity = options.token !== null || options.verified !== null
+  const byClusterAdmin =
+    !byDeploymentAdmin && (context.authRequired || (hasIdentity && cluster !== DEFAULT_CLUSTER))
+  const keep = retentionCount(context.env)
+  const bucket = backupBucket(context.env)
+  const result = await backUp(bucket, clientFor, cluster, {
+    options,
+    keep,
+    now: new Date(),
+    memory: context.memory,
+    byClusterAdmin,
+  })
+  if (cluster === DEFAULT_CLUSTER && !byClusterAdmin)
+    await backUpClusterList(bucket, clientFor(null), result)
+  return jsonResponse({ cluster, ...result })
 }
 
 /**

@@ -7,12 +7,11 @@
 import { decodeList } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, EtcdError } from '../../errors/index.ts'
-import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { type MemberClient, Method } from '../context/contract.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { jsonResponse } from '../http/response.ts'
 import { parseQuery } from '../http/target.ts'
-import { bodyOrThrow, callMember } from '../service/members.ts'
+import { bodyOrThrow, callMember, edgeCall } from '../service/members.ts'
 import { type Bucket, type BucketEnv, backupBucket, checkBackupKey } from './bucket.ts'
 import { clusterToJSON } from './cluster-json.ts'
 
@@ -31,8 +30,7 @@ export async function backUpClusterList(
   { key, removed }: { readonly key: string; readonly removed: readonly string[] },
 ): Promise<void> {
   if (!(await bucket.size(listKey(key)))) {
-    const call = { method: Method.CLUSTER_LIST, body: new Uint8Array(0), minRevision: 0 }
-    const response = await callMember(client, { ...call, timeoutMs: PROPOSAL_TIMEOUT_MS }, false)
+    const response = await callMember(client, edgeCall(Method.CLUSTER_LIST), false)
     const clusters = decodeList(bodyOrThrow(response)).clusters.filter(({ ready }) => ready)
     const file = new TextEncoder().encode(
       JSON.stringify({ clusters: clusters.map((c) => clusterToJSON(c)) }),

@@ -1,16 +1,13 @@
 /** The edge's calls to the default cluster, which stores the list of clusters. */
 
-import { EMPTY } from '../../base/bytes.ts'
 import type { ClusterList, ListChange } from '../../cluster/list.ts'
 import { decodeList, encodeListChange } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
-import { UnknownOutcome } from '../../errors/index.ts'
-import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
-import { type CallResponse, type ClientCall, Method } from '../context/contract.ts'
+import { type ClientCall, Method } from '../context/contract.ts'
 import { generateRequestId } from '../context/ids.ts'
 import { callOptions } from '../http/headers.ts'
 import type { RequestContext } from '../http/request-context.ts'
-import { callMember, responseError } from '../service/members.ts'
+import { bodyOrThrow, callMember, edgeCall } from '../service/members.ts'
 
 const DEFAULT_TARGET = { cluster: DEFAULT_CLUSTER, member: null }
 
@@ -20,14 +17,7 @@ export async function findClusters<E>(
   name: string,
 ): Promise<ClusterList> {
   const body = new TextEncoder().encode(name)
-  return decodeListResponse(
-    await callDefaultCluster(context, {
-      method: Method.CLUSTER_LIST,
-      body,
-      timeoutMs: PROPOSAL_TIMEOUT_MS,
-      minRevision: 0,
-    }),
-  )
+  return requestList(context, edgeCall(Method.CLUSTER_LIST, body))
 }
 
 /**
@@ -45,38 +35,19 @@ export async function changeList<E>(
   const options = caller === null ? null : callOptions(context.headers)
   const clientKey = options?.requestId ?? null
   const ageMs = options?.ageMs ?? 0
-  return decodeListResponse(
-    await callDefaultCluster(context, {
-      method: Method.CLUSTER_CHANGE,
-      body: encodeListChange(listChange),
-      requestId: clientKey ?? generateRequestId(),
-      // The member sees the edge as the caller, so the edge must identify the client that chose the
-      // key.
-      ...(clientKey === null
-        ? {}
-        : { ...caller, clientAssignedId: true, retry: ageMs > 0, firstSentAt: Date.now() - ageMs }),
-      timeoutMs: PROPOSAL_TIMEOUT_MS,
-      minRevision: 0,
-      change,
-    }),
-  )
+  return requestList(context, {
+    ...edgeCall(Method.CLUSTER_CHANGE, encodeListChange(listChange)),
+    requestId: clientKey ?? generateRequestId(),
+    // The member sees the edge as the caller, so the edge must identify the client that chose the
+    // key.
+    ...(clientKey === null
+      ? {}
+      : { ...caller, clientAssignedId: true, retry: ageMs > 0, firstSentAt: Date.now() - ageMs }),
+    change,
+  })
 }
 
-function callDefaultCluster<E>(
-  context: RequestContext<E>,
-  call: ClientCall,
-): Promise<CallResponse> {
-  return callMember(context.ports.client(DEFAULT_TARGET, context), call, false)
-}
-
-function decodeListResponse(response: CallResponse): ClusterList {
-  throwIfError(response)
-  return decodeList(response.body ?? EMPTY)
-}
-
-/** Throws if the response is an error. */
-export function throwIfError(response: CallResponse): void {
-  const error = responseError(response)
-  if (error !== null)
-    throw response.unknown ? new UnknownOutcome(error.code, error.message, error.reason) : error
+async function requestList<E>(context: RequestContext<E>, call: ClientCall): Promise<ClusterList> {
+  const client = context.ports.client(DEFAULT_TARGET, context)
+  return decodeList(bodyOrThrow(await callMember(client, call, false)))
 }

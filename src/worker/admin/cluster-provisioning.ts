@@ -21,9 +21,10 @@ import {
   type InitialMembersEnv,
 } from '../routing/cluster-locations.ts'
 import { bootstrapAuth, isAuthEnabled, removeRootPasswordHash } from '../service/authenticate.ts'
+import { bodyOrThrow } from '../service/members.ts'
 import type { Admin } from './authorize.ts'
 import { type ClusterSpec, invalidSpec, isEmptySpec, resolvePlacement } from './cluster-json.ts'
-import { changeList, findClusters, throwIfError } from './cluster-list-calls.ts'
+import { changeList, findClusters } from './cluster-list-calls.ts'
 
 export type ClustersEnv = GateEnv & IdentityEnv & PasswordEnv & InitialMembersEnv
 
@@ -88,7 +89,7 @@ export function provisionCluster<E extends ClustersEnv, T>(
 
 /** Creates the root user and enables auth, if the deployment requires authentication. */
 export async function setUpAuth<E extends ClustersEnv>(context: RequestContext<E>): Promise<void> {
-  if (context.authRequired) throwIfError(await bootstrapAuth(context))
+  if (context.authRequired) bodyOrThrow(await bootstrapAuth(context))
 }
 
 /** Returns generation 0 of the default cluster. Throws an EtcdError if `spec` contradicts it. */
@@ -122,7 +123,7 @@ async function registerCluster<E extends ClustersEnv>(
     // A listed cluster whose objects are unreachable could be neither created nor deleted. A named
     // cluster never has generation 0, so the probed object does not belong to any cluster.
     const unused = { ...fields, generation: 0, ready: false }
-    throwIfError(await probeJurisdiction(context.ports.initialMember(unused, context)))
+    bodyOrThrow(await probeJurisdiction(context.ports.initialMember(unused, context)))
   }
   try {
     const change: ListChange = { kind: 'create', ...fields }

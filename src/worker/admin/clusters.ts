@@ -8,7 +8,6 @@ import type { ListChange } from '../../cluster/list.ts'
 import { encodeListChange } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, Errors, EtcdError } from '../../errors/index.ts'
-import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { type CallResponse, Method } from '../context/contract.ts'
 import { readBody } from '../http/body.ts'
@@ -16,7 +15,7 @@ import { callOptions } from '../http/headers.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { gatewayError, jsonResponse } from '../http/response.ts'
 import { auditOperation, describeChange } from '../logging/audit.ts'
-import { callMember } from '../service/members.ts'
+import { bodyOrThrow, callTarget, edgeCall } from '../service/members.ts'
 import { type Admin, authorizeAdmin } from './authorize.ts'
 import {
   clusterToJSON,
@@ -24,7 +23,7 @@ import {
   specFromJSON,
   warningsToJSON,
 } from './cluster-json.ts'
-import { changeList, findClusters, throwIfError } from './cluster-list-calls.ts'
+import { changeList, findClusters } from './cluster-list-calls.ts'
 import { type ClustersEnv, provisionCluster } from './cluster-provisioning.ts'
 
 /** Serves `GET /clusters`. */
@@ -71,18 +70,11 @@ async function get<E extends ClustersEnv>(context: RequestContext<E>): Promise<R
   if (!record.ready) return jsonResponse(clusterToJSON(record))
   // Get the current membership from the cluster itself, which does not wake it. If that fails, show
   // the initial members. The default cluster has no record of those.
-  const call = {
-    method: Method.MEMBER_ADDRESSES,
-    body: EMPTY,
-    timeoutMs: PROPOSAL_TIMEOUT_MS,
-    minRevision: 0,
-  }
-  const response = await callMember(
-    context.ports.client(context.target, context),
-    call,
-    false,
-  ).catch((): CallResponse => ({ code: Code.Unavailable }))
-  if (name === DEFAULT_CLUSTER) throwIfError(response)
+  const call = edgeCall(Method.MEMBER_ADDRESSES)
+  const response = await callTarget(context, call).catch(
+    (): CallResponse => ({ code: Code.Unavailable }),
+  )
+  if (name === DEFAULT_CLUSTER) bodyOrThrow(response)
   if (response.code) return jsonResponse(clusterToJSON(record))
   const { members } = quorate.member.MemberAddresses.decode(response.body ?? EMPTY)
   const initialMembers = members.map((m) => ({
@@ -104,7 +96,7 @@ async function post<E extends ClustersEnv>(
     admin,
     spec,
     async create(pending) {
-      throwIfError(await context.ports.create(pending, context))
+      bodyOrThrow(await context.ports.create(pending, context))
     },
   })
   return jsonResponse({ ...clusterToJSON(record), ...warningsToJSON(record, context.isLoopback) })

@@ -4,7 +4,6 @@
  */
 
 import { EMPTY } from '../../base/bytes.ts'
-import { EtcdError } from '../../errors/index.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { Method } from '../context/contract.ts'
@@ -12,22 +11,17 @@ import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
 import { httpErrorResponse, jsonResponse } from '../http/response.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
-import { buildCall, callMember, responseError } from '../service/members.ts'
+import { buildCall, callTarget, responseError } from '../service/members.ts'
 
 const { Events, LeaderEvent } = quorate.member
 
 export async function events<E extends IdentityEnv>(context: RequestContext<E>): Promise<Response> {
-  try {
-    const call = buildCall(Method.EVENTS, EMPTY, false, await readCallOptions(context))
-    const response = await callMember(context.ports.client(context.target, context), call, false)
-    const error = responseError(response)
-    return error === null
-      ? jsonResponse(eventsToJSON(Events.decode(response.body ?? EMPTY)))
-      : httpErrorResponse(error)
-  } catch (e) {
-    if (e instanceof EtcdError) return httpErrorResponse(e)
-    throw e
-  }
+  const call = buildCall(Method.EVENTS, EMPTY, false, await readCallOptions(context))
+  const response = await callTarget(context, call)
+  const error = responseError(response)
+  return error === null
+    ? jsonResponse(eventsToJSON(Events.decode(response.body ?? EMPTY)))
+    : httpErrorResponse(error)
 }
 
 function eventsToJSON({ leaders, changes }: quorate.member.Events): object {

@@ -5,7 +5,6 @@
 
 import { Code, type EtcdError } from '../../errors/index.ts'
 import { alarmTypeName } from '../../etcd/maintenance.ts'
-import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import {
   type CallResponse,
@@ -16,7 +15,7 @@ import {
 import type { RequestContext } from '../http/request-context.ts'
 import { healthResponse, textResponse } from '../http/response.ts'
 import { parseQuery } from '../http/target.ts'
-import { callMember, responseError } from '../service/members.ts'
+import { callMember, edgeCall, responseError } from '../service/members.ts'
 
 /** The checks of each endpoint, in response order. */
 export const CHECKS = {
@@ -28,7 +27,7 @@ const encoder = new TextEncoder()
 
 function checkCall(name: string): ClientCall {
   const body = encoder.encode(name)
-  return { method: Method.CHECK, body, timeoutMs: PROPOSAL_TIMEOUT_MS, minRevision: 0 }
+  return edgeCall(Method.CHECK, body)
 }
 
 async function check(client: MemberClient, name: string): Promise<EtcdError | null> {

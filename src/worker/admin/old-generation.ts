@@ -3,13 +3,13 @@ import { type ClusterList, type ClusterRecord, NO_CLUSTERS } from '../../cluster
 import { listFromWire } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER, objectName, objectPrefix } from '../../cluster/names.ts'
 import { Code, Errors, EtcdError } from '../../errors/index.ts'
-import { MAX_CLUSTERS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
+import { MAX_CLUSTERS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
 import { clusterId } from '../../types.ts'
 import type { RequestScope } from '../context/context.ts'
 import { Method } from '../context/contract.ts'
-import { throwIfError } from './cluster-list-calls.ts'
+import { bodyOrThrow, edgeCall } from '../service/members.ts'
 
 const { Remains, ReplaceStep } = quorate.member
 type Remains = quorate.member.Remains
@@ -29,14 +29,11 @@ export async function sendStep<E>(
   step: Step,
 ): Promise<Remains> {
   const initialMembers = [{ name, region, clientUrl: '' }]
-  const response = await context.ports.initialMember({ ...record, initialMembers }, context).call({
-    method: Method.REPLACE,
-    body: ReplaceStep.encode(step).finish(),
-    timeoutMs: PROPOSAL_TIMEOUT_MS,
-    minRevision: 0,
-  })
-  throwIfError(response)
-  return Remains.decode(response.body ?? new Uint8Array(0))
+  const call = edgeCall(Method.REPLACE, ReplaceStep.encode(step).finish())
+  const response = await context.ports
+    .initialMember({ ...record, initialMembers }, context)
+    .call(call)
+  return Remains.decode(bodyOrThrow(response))
 }
 
 /** Sends a step to several objects. The response of an unreachable object is null. */

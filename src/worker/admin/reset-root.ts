@@ -20,7 +20,7 @@ import {
   isAuthEnabled,
   isReference,
 } from '../service/authenticate.ts'
-import { bodyOrThrow, buildCall, callMember } from '../service/members.ts'
+import { bodyOrThrow, buildCall, callMember, callTarget } from '../service/members.ts'
 import { pause } from '../transport/pause.ts'
 import { type ClustersEnv, setUpAuth } from './cluster-provisioning.ts'
 import { restartMember } from './restart.ts'
@@ -52,7 +52,7 @@ async function resetPassword(context: Context): Promise<AuthRevision> {
     // expose the cluster of an open deployment.
     if (!context.authRequired) throw Errors.noPasswordUser()
     const disable = buildCall(Method.AUTH_DISABLE, EMPTY, true, AS_ADMIN)
-    bodyOrThrow(await callMember(context.ports.client(context.target, context), disable, false))
+    bodyOrThrow(await callTarget(context, disable))
     await setUpAuth(context)
   }
   await clearRootPassword(context)

@@ -36,11 +36,11 @@ import { jsonResponse } from '../http/response.ts'
 import { parseQuery } from '../http/target.ts'
 import { listApiKeys } from '../service/api-keys.ts'
 import { holdMemory } from '../service/hold-memory.ts'
+import { bodyOrThrow, edgeCall } from '../service/members.ts'
 import { pause } from '../transport/pause.ts'
 import { authorizeAdmin } from './authorize.ts'
 import { type Bucket, type BucketEnv, backupBucket, checkBackupKey } from './bucket.ts'
 import { invalidSpec, resolvePlacement, specFromQuery, warningsToJSON } from './cluster-json.ts'
-import { throwIfError } from './cluster-list-calls.ts'
 import { type ClustersEnv, provisionCluster } from './cluster-provisioning.ts'
 import { type ProgressReporter, withProgress } from './progress.ts'
 import { authorizeReplacement, replaceDefault } from './replace-default.ts'
@@ -77,14 +77,8 @@ class Restore<E> {
     if (this.#context.request.signal.aborted) throw new EtcdError(Code.Canceled, 'context canceled')
     const body = quorate.member.RestoreStep.encode({ ...step, id: this.#id }).finish()
     const initialMember = this.#context.ports.initialMember(this.#record, this.#context)
-    const response = await initialMember.call({
-      method: Method.RESTORE,
-      body,
-      timeoutMs: STEP_TIMEOUT_MS,
-      minRevision: 0,
-    })
-    throwIfError(response)
-    return response.body ?? new Uint8Array(0)
+    const call = { ...edgeCall(Method.RESTORE, body), timeoutMs: STEP_TIMEOUT_MS }
+    return bodyOrThrow(await initialMember.call(call))
   }
 
   /**
@@ -111,7 +105,7 @@ class Restore<E> {
 
   /** Creates the cluster. If it exists, initializes the members that are still uninitialized. */
   async createCluster(restored?: quorate.member.IRestored): Promise<void> {
-    throwIfError(await this.#context.ports.create(this.#record, this.#context, restored))
+    bodyOrThrow(await this.#context.ports.create(this.#record, this.#context, restored))
   }
 
   write(number: number, block: Uint8Array): Promise<Uint8Array> {

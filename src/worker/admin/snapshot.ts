@@ -1,10 +1,9 @@
 /** `GET …/snapshot`: downloads a snapshot in the format of `etcdctl snapshot save`. */
 
-import { EtcdError } from '../../errors/index.ts'
 import { AS_ADMIN } from '../context/context.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
-import { fileResponse, httpErrorResponse } from '../http/response.ts'
+import { fileResponse } from '../http/response.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
 import type { JwtEnv } from '../identity/jwt.ts'
 import { FILE_CHUNK_BYTES, openBackup, SHA_BYTES } from '../service/backup.ts'
@@ -18,20 +17,15 @@ import { presentsRootPassword } from './authorize.ts'
 export async function snapshotFile<E extends JwtEnv & GateEnv>(
   context: RequestContext<E>,
 ): Promise<Response> {
-  try {
-    const { QUORATE_ROOT_PASSWORD: password = '' } = context.env
-    const isAdmin = password !== '' && (await presentsRootPassword(context, password))
-    const options = isAdmin ? AS_ADMIN : await readCallOptions(context)
-    const backup = await openBackup(context.ports.client(context.target, context), options, context)
-    const name = `${context.target.cluster}-${backup.revision}.db`
-    return fileResponse(
-      withLength(toStream(backup.chunks(FILE_CHUNK_BYTES)), backup.databaseBytes + SHA_BYTES),
-      name,
-    )
-  } catch (e) {
-    if (e instanceof EtcdError) return httpErrorResponse(e)
-    throw e
-  }
+  const { QUORATE_ROOT_PASSWORD: password = '' } = context.env
+  const isAdmin = password !== '' && (await presentsRootPassword(context, password))
+  const options = isAdmin ? AS_ADMIN : await readCallOptions(context)
+  const backup = await openBackup(context.ports.client(context.target, context), options, context)
+  const name = `${context.target.cluster}-${backup.revision}.db`
+  return fileResponse(
+    withLength(toStream(backup.chunks(FILE_CHUNK_BYTES)), backup.databaseBytes + SHA_BYTES),
+    name,
+  )
 }
 
 /**

@@ -10,7 +10,7 @@ import { AS_ADMIN, type RequestScope } from '../context/context.ts'
 import { Method } from '../context/contract.ts'
 import { generateSecret, hashSecret } from '../identity/api-key.ts'
 import { audit, authMethodOf, describeChange } from '../logging/audit.ts'
-import { bodyOrThrow, buildCall, callMember } from './members.ts'
+import { bodyOrThrow, buildCall, callMember, callTarget } from './members.ts'
 import type { UnaryResponse } from './responses.ts'
 import type { RunningCall } from './running-call.ts'
 
@@ -51,7 +51,7 @@ export function checkApiKeyRevoke(message: Uint8Array): void {
 /** Returns the target cluster's API keys. Throws an EtcdError if the call fails. */
 export async function listApiKeys(scope: RequestScope): Promise<readonly Messages['ApiKey'][]> {
   const call = buildCall(Method.API_KEY_LIST, EMPTY, false, AS_ADMIN)
-  const response = await callMember(scope.ports.client(scope.target, scope), call, false)
+  const response = await callTarget(scope, call)
   return decode('ApiKeyListResponse', bodyOrThrow(response)).apiKeys
 }
 
@@ -59,6 +59,6 @@ export async function listApiKeys(scope: RequestScope): Promise<readonly Message
 export async function revokeApiKeys(scope: RequestScope, user: string): Promise<void> {
   const body = encode('ApiKeyRevokeRequest', { user })
   const call = buildCall(Method.API_KEY_REVOKE, body, true, AS_ADMIN)
-  const response = await callMember(scope.ports.client(scope.target, scope), call, false)
+  const response = await callTarget(scope, call)
   if (response.reason !== 'apiKeyNotFound') bodyOrThrow(response)
 }

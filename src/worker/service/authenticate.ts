@@ -11,7 +11,6 @@ import {
   MAX_USER_NAME_BYTES,
   NETWORK_LOGIN_BURST,
   NETWORK_LOGINS_PER_SECOND,
-  PROPOSAL_TIMEOUT_MS,
   ROOT_LOGIN_AGE_MS,
   TOTAL_LOGIN_BURST,
   TOTAL_LOGINS_PER_SECOND,
@@ -20,7 +19,6 @@ import {
 } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
-import { writeJSON } from '../../proto/json/protojson.ts'
 import { authRevision } from '../../types.ts'
 import { rememberUser } from '../context/caller-account.ts'
 import type { CallContext, CallOptions, RequestScope } from '../context/context.ts'
@@ -35,7 +33,15 @@ import { type JwtEnv, signJwt, usesJwt } from '../identity/jwt.ts'
 import { checkPassword, type PasswordEnv, timingSafeEqual } from '../identity/password.ts'
 import { attemptDigest, rememberWrong, wasWrong } from '../identity/wrong-passwords.ts'
 import { type AuditCallFields, audit, describeChange } from '../logging/audit.ts'
-import { bodyOrThrow, buildCall, callMember, requestAdmission, responseError } from './members.ts'
+import {
+  bodyOrThrow,
+  buildCall,
+  callMember,
+  callTarget,
+  edgeCall,
+  requestAdmission,
+  responseError,
+} from './members.ts'
 import type { UnaryResponse } from './responses.ts'
 import type { RunningCall } from './running-call.ts'
 
@@ -340,14 +346,11 @@ export async function checkRootCredential(
 /** Creates the root user and enables auth in a new cluster of a deployment that requires it. */
 export async function bootstrapAuth<E>(context: RequestScope<E>): Promise<CallResponse> {
   const call = {
-    method: Method.AUTH_BOOTSTRAP,
-    body: REFERENCE_BYTES,
+    ...edgeCall(Method.AUTH_BOOTSTRAP, REFERENCE_BYTES),
     requestId: generateRequestId(),
-    timeoutMs: PROPOSAL_TIMEOUT_MS,
-    minRevision: 0,
   }
   try {
-    return await callMember(context.ports.client(context.target, context), call, false)
+    return await callTarget(context, call)
   } catch (e) {
     if (e instanceof EtcdError) return e.fields
     throw e
@@ -393,17 +396,9 @@ export async function clearRootPassword<E>(context: RequestScope<E>): Promise<vo
 
 /** Reports whether auth is enabled in the target cluster. */
 export async function isAuthEnabled<E>(context: RequestScope<E>): Promise<boolean> {
-  const call = {
-    method: Method.AUTH_STATUS,
-    body: new Uint8Array(0),
-    timeoutMs: PROPOSAL_TIMEOUT_MS,
-    minRevision: 0,
-  }
-  const response = await callMember(context.ports.client(context.target, context), call, false)
+  const call = edgeCall(Method.AUTH_STATUS)
+  const response = await callTarget(context, call)
   const error = responseError(response)
   if (error !== null) throw error
-  const json = new TextDecoder().decode(
-    writeJSON('AuthStatusResponse', response.body ?? new Uint8Array(0)),
-  )
-  return (JSON.parse(json) as { enabled?: boolean }).enabled ?? false
+  return decode('AuthStatusResponse', response.body ?? EMPTY).enabled
 }

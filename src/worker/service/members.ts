@@ -2,7 +2,8 @@
 
 import { EMPTY } from '../../base/bytes.ts'
 import { Code, Errors, EtcdError, unknownOutcome } from '../../errors/index.ts'
-import type { CallContext, CallOptions } from '../context/context.ts'
+import type { CallContext, CallOptions, RequestScope } from '../context/context.ts'
+import { DEFAULT_OPTIONS } from '../context/context.ts'
 import type { CallResponse, ClientCall, MemberClient } from '../context/contract.ts'
 import { Method } from '../context/contract.ts'
 import { generateRequestId } from '../context/ids.ts'
@@ -50,6 +51,16 @@ export async function callMember(
     if (e instanceof EtcdError) throw e
     return { ...Errors.timeoutConnectionLost().fields, unknown: write }
   }
+}
+
+/** Sends one of the edge's own calls to the request's target. */
+export function callTarget<E>(scope: RequestScope<E>, call: ClientCall): Promise<CallResponse> {
+  return callMember(scope.ports.client(scope.target, scope), call, false)
+}
+
+/** Builds a call that has no caller, no request ID and the default timeout. */
+export function edgeCall(method: Method, body = EMPTY): ClientCall {
+  return buildCall(method, body, false, DEFAULT_OPTIONS)
 }
 
 /** Builds the call that a member receives. A write gets a request ID here if it has none. */
