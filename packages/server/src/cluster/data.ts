@@ -158,23 +158,12 @@ function readLayout(path: string): ClusterLayout | undefined {
       `${path} belongs to another version of Quorate: its format is ${record.format}, but this version reads ${FORMAT} and ${SEPARATE_FORMAT}.`,
     )
   }
-  if (
-    !('initialMembers' in record) ||
-    !Array.isArray(record.initialMembers) ||
-    record.initialMembers.length === 0
-  )
+  if (!Array.isArray(record.initialMembers) || record.initialMembers.length === 0)
     throw damagedError
   const initialMembers = record.initialMembers.map((initialMember: unknown) => {
-    if (
-      typeof initialMember !== 'object' ||
-      initialMember === null ||
-      !('name' in initialMember) ||
-      !('region' in initialMember)
-    )
-      throw damagedError
-    if (typeof initialMember.name !== 'string' || typeof initialMember.region !== 'string')
-      throw damagedError
-    return { name: initialMember.name, region: initialMember.region }
+    const { name, region } = Object(initialMember)
+    if (typeof name !== 'string' || typeof region !== 'string') throw damagedError
+    return { name, region }
   })
   const replicas = 'replicas' in record ? record.replicas : []
   if (!Array.isArray(replicas) || replicaRegionsProblem(replicas) !== null) throw damagedError

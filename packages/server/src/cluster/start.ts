@@ -83,11 +83,8 @@ export async function startCluster(
   // Make all new files private, including those that workerd creates (see runtime/data-dir.ts).
   process.umask(0o077)
   const data = await openDataDir(options.dataDir, options)
-  const ports = await choosePorts(
-    options.port,
-    data.initialMembers.map((initialMember) => initialMember.name),
-    options.tls === undefined ? 'http' : 'https',
-  )
+  const names = data.initialMembers.map(({ name }) => name)
+  const ports = await choosePorts(options.port, names, options.tls === undefined ? 'http' : 'https')
   const pids = new Map<string, number>()
   const relativeDir = relative('', data.path) || '.'
   const runtimes = prepare(options, data, ports, env, pids).map(
@@ -113,10 +110,8 @@ export async function startCluster(
     if (!stopping) {
       await Promise.all(runtimes.map((runtime) => runtime.stop()))
       removeMembers(data.path)
-      await choosePorts(
-        ports.common,
-        data.initialMembers.map((initialMember) => initialMember.name),
-      ) // Throws a more specific error if a port is in use.
+      // Throws a more specific error if a port is in use.
+      await choosePorts(ports.common, names)
       throw new StartError('workerd failed to start. See its output above.')
     }
     return

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { isIP } from 'node:net'
 import { resolve } from 'node:path'
-import { isName } from '../../../../src/cluster/names.ts'
+import { isName, splitCommaList } from '../../../../src/cluster/names.ts'
 import { FlagError, type Flags } from './flags.ts'
 
 /** A TCP address, or the absolute path of a Unix socket. */
@@ -58,10 +58,7 @@ function bindAddress(url: string, flag: string): Address {
 }
 
 export function parseURLList(text: string, flag: string): readonly string[] {
-  const urls = text
-    .split(',')
-    .map((url) => url.trim())
-    .filter((url) => url !== '')
+  const urls = splitCommaList(text)
   for (const url of urls) {
     if (UNIX_URL.test(url)) continue
     // Use a pattern, because `URL` drops a port that is the default for the scheme.
