@@ -99,24 +99,13 @@ export function listChangeFromWire(wire: quorate.member.IClusterChange): ListCha
   return { kind: 'remove', name: wire.remove ?? '' }
 }
 
-function recordToWire({
-  name,
-  generation,
-  id,
-  ready,
-  restored,
-  jurisdiction,
-  initialMembers,
-  deploymentFormat,
-}: ClusterRecord): quorate.member.IClusterRecord {
+function recordToWire(record: ClusterRecord): quorate.member.IClusterRecord {
+  const { id, jurisdiction, initialMembers, deploymentFormat, ...unchanged } = record
   return {
-    name,
-    generation,
+    ...unchanged,
     id: fromU64(id),
-    ready,
-    restored,
     ...(jurisdiction !== '' && { jurisdiction }),
-    initialMembers: initialMembers.map((member) => ({ ...member })),
+    initialMembers: [...initialMembers],
     ...(deploymentFormat ? { deploymentFormat } : {}),
   }
 }
@@ -138,22 +127,8 @@ function initialMemberFromWire(wire: quorate.member.IInitialMember): InitialMemb
   return { name: wire.name ?? '', region: wire.region ?? '', clientUrl: wire.clientUrl ?? '' }
 }
 
-function deletedToWire({
-  name,
-  generation,
-  id,
-  objects,
-  attempts,
-  next,
-}: DeletedCluster): quorate.member.IDeletedCluster {
-  return {
-    name,
-    generation,
-    id: fromU64(id),
-    objects: objects.map((o) => ({ ...o })),
-    attempts,
-    next,
-  }
+function deletedToWire(cluster: DeletedCluster): quorate.member.IDeletedCluster {
+  return { ...cluster, id: fromU64(cluster.id), objects: [...cluster.objects] }
 }
 
 function deletedFromWire(wire: quorate.member.IDeletedCluster): DeletedCluster {

@@ -83,11 +83,6 @@ export class Quota {
     return this.#ports.crashes.full > 0
   }
 
-  /** Whether the database is full, or the reserve is still waiting for the space that it needs. */
-  get isRecovering(): boolean {
-    return this.isFull || this.#awaitsCompaction || this.#resizeAfter === 0
-  }
-
   /** Releases the reserve if the database is full. Must be the incarnation's first write. */
   releaseIfFull(): void {
     if (!this.isFull) return
