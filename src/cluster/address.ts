@@ -2,7 +2,7 @@
  * Parsing of member URLs. A new member's peer URL, `http://<member>.<region>:2380`, encodes its
  * name and the region of its Durable Object.
  */
-import { Code, Errors, EtcdError } from '../errors/index.ts'
+import { Errors, invalidArgument } from '../errors/index.ts'
 import { parseRegion } from './regions.ts'
 
 /** A new member's name, region (empty for no preference) and normalized peer URLs. */
@@ -24,9 +24,8 @@ export function parseAddress(urls: readonly string[]): NewMemberAddress {
   const peerURLs = parsePeerURLs(urls)
   const [, name, region] = MEMBER_PEER_URL.exec(peerURLs[0] ?? '') ?? []
   if (name === undefined || region === undefined || peerURLs.length > 1) {
-    throw new EtcdError(
-      Code.InvalidArgument,
-      'quorate: a member needs exactly one peer URL, of the form http://<member>.<region>:2380',
+    throw invalidArgument(
+      'a member needs exactly one peer URL, of the form http://<member>.<region>:2380',
     )
   }
   return { name, region: parseRegion(region), peerURLs }

@@ -3,7 +3,7 @@
  * changes only through its log. A cluster is recorded before its first member is created, and stays
  * in the list until its last member has been notified of the deletion.
  */
-import { Code, EtcdError } from '../errors/index.ts'
+import { Code, EtcdError, invalidArgument } from '../errors/index.ts'
 import { MAX_CLUSTER_LIST_BYTES, MAX_CLUSTERS } from '../limits.ts'
 import type { ClusterId } from '../types.ts'
 import { DEFAULT_CLUSTER, isName, objectName, objectPrefix } from './names.ts'
@@ -98,7 +98,7 @@ const LIST_ERRORS: Readonly<Record<number, (name: string) => EtcdError>> = {
   4: () => new EtcdError(Code.ResourceExhausted, 'quorate: too many clusters'),
   5: () =>
     new EtcdError(Code.Aborted, 'quorate: the cluster was deleted while it was being created'),
-  6: () => new EtcdError(Code.InvalidArgument, 'quorate: invalid change to the cluster list'),
+  6: () => invalidArgument('invalid change to the cluster list'),
   7: (name) =>
     new EtcdError(
       Code.AlreadyExists,

@@ -3,7 +3,7 @@
  * only when it creates the object. A jurisdiction is a guarantee, and is part of the object's ID.
  * See https://developers.cloudflare.com/durable-objects/reference/data-location/.
  */
-import { Code, EtcdError } from '../errors/index.ts'
+import { type EtcdError, invalidArgument } from '../errors/index.ts'
 import { splitCommaList } from './names.ts'
 
 /** All location hints that Cloudflare supports. */
@@ -37,9 +37,8 @@ export function isRegion(text: string): text is Region {
 export function parseRegion(text: string): string {
   if (text === AUTO_REGION) return ''
   if (isRegion(text)) return text
-  throw new EtcdError(
-    Code.InvalidArgument,
-    `quorate: unknown region "${text.slice(0, 64)}". Valid regions: ${REGIONS.join(', ')}, ${AUTO_REGION}`,
+  throw invalidArgument(
+    `unknown region "${text.slice(0, 64)}". Valid regions: ${REGIONS.join(', ')}, ${AUTO_REGION}`,
   )
 }
 
@@ -91,16 +90,14 @@ export function jurisdictionError(
   const inside: readonly string[] | undefined = JURISDICTIONS.get(jurisdiction)
   if (inside === undefined) {
     const valid = [...JURISDICTIONS.keys(), NO_JURISDICTION].join(', ')
-    return new EtcdError(
-      Code.InvalidArgument,
-      `quorate: unknown jurisdiction "${jurisdiction.slice(0, 64)}". Valid jurisdictions: ${valid}`,
+    return invalidArgument(
+      `unknown jurisdiction "${jurisdiction.slice(0, 64)}". Valid jurisdictions: ${valid}`,
     )
   }
   const outside = regions.find((r) => r !== '' && r !== AUTO_REGION && !inside.includes(r))
   if (outside === undefined) return null
-  return new EtcdError(
-    Code.InvalidArgument,
-    `quorate: region "${outside.slice(0, 64)}" is outside the jurisdiction ${jurisdiction}. Valid regions: ${inside.join(', ')}, ${AUTO_REGION}`,
+  return invalidArgument(
+    `region "${outside.slice(0, 64)}" is outside the jurisdiction ${jurisdiction}. Valid regions: ${inside.join(', ')}, ${AUTO_REGION}`,
   )
 }
 

@@ -124,6 +124,11 @@ export function unknownOutcome({ code, message, reason }: EtcdError): UnknownOut
   return new UnknownOutcome(code, message, reason)
 }
 
+/** Returns one of Quorate's own errors for a request that can never succeed. */
+export function invalidArgument(problem: string): EtcdError {
+  return new EtcdError(Code.InvalidArgument, `quorate: ${problem}`)
+}
+
 function errorFactory(code: Code, message: string, reason: Reason): () => EtcdError {
   return () => new EtcdError(code, message, reason)
 }

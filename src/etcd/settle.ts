@@ -1,6 +1,6 @@
 /** Rules of the Settlement service that the edge and the members share. */
 
-import { Code, EtcdError } from '../errors/index.ts'
+import { invalidArgument } from '../errors/index.ts'
 import { CLOCK_LAG_MS, CLOCK_STEP_MS, FRESH_MS, MAX_CACHE_LIFETIME_MS } from '../limits.ts'
 import { decode } from './codec.ts'
 
@@ -8,9 +8,8 @@ import { decode } from './codec.ts'
 export function decodeSetCacheLifetime(message: Uint8Array): number {
   const { lifetimeMs } = decode('SetCacheLifetimeRequest', message)
   if (lifetimeMs !== undefined && lifetimeMs <= MAX_CACHE_LIFETIME_MS) return lifetimeMs
-  throw new EtcdError(
-    Code.InvalidArgument,
-    `quorate: the cache lifetime (lifetime_ms) must be from 0 to ${MAX_CACHE_LIFETIME_MS} ms`,
+  throw invalidArgument(
+    `the cache lifetime (lifetime_ms) must be from 0 to ${MAX_CACHE_LIFETIME_MS} ms`,
   )
 }
 

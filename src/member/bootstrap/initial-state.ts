@@ -5,7 +5,7 @@
  */
 
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
-import { Code, EtcdError } from '../../errors/index.ts'
+import { Code, EtcdError, invalidArgument } from '../../errors/index.ts'
 import { MAX_INITIAL_MEMBERS, PIPELINE_TIMEOUT_MS } from '../../limits.ts'
 import { openStore } from '../../mvcc/index.ts'
 import type { Ports, Sql } from '../../ports.ts'
@@ -82,19 +82,15 @@ export function checkInitialMembers(request: CreateRequest, self: string): void 
     objects.has('') ||
     names.has('')
   ) {
-    throw new EtcdError(
-      Code.InvalidArgument,
-      'quorate: a cluster needs a name and one to nine initial members, each with a name and an object',
+    throw invalidArgument(
+      'a cluster needs a name and one to nine initial members, each with a name and an object',
     )
   }
   if (objects.size !== initialMembers.length || names.size !== initialMembers.length) {
-    throw new EtcdError(Code.InvalidArgument, 'quorate: initial members must have unique names')
+    throw invalidArgument('initial members must have unique names')
   }
   if (initialMembers[0]?.object !== self) {
-    throw new EtcdError(
-      Code.InvalidArgument,
-      'quorate: a cluster must be created by its first initial member',
-    )
+    throw invalidArgument('a cluster must be created by its first initial member')
   }
 }
 
@@ -179,11 +175,7 @@ export function generateIdentities(
     }
   })
   const first = members[0]
-  if (first === undefined)
-    throw new EtcdError(
-      Code.InvalidArgument,
-      'quorate: a cluster needs at least one initial member',
-    )
+  if (first === undefined) throw invalidArgument('a cluster needs at least one initial member')
   const sorted = [...members].sort((a, b) => (a.id < b.id ? -1 : 1))
   const conf = {
     voters: sorted.map((m) => m.id),

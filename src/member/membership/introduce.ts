@@ -5,7 +5,7 @@
  */
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
 import { membershipFromWire, membershipToWire } from '../../cluster/membership.ts'
-import { Code, EtcdError } from '../../errors/index.ts'
+import { invalidArgument } from '../../errors/index.ts'
 import { PIPELINE_TIMEOUT_MS } from '../../limits.ts'
 import type { Ports } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
@@ -80,10 +80,7 @@ export function decodeIntroduction(wire: quorate.member.IIntroduce): NewIdentity
   const membership = membershipFromWire(wire.membership ?? {})
   const id: MemberId = memberId(toU64(wire.id))
   if (!membership.members.some((m) => m.id === id)) {
-    throw new EtcdError(
-      Code.InvalidArgument,
-      'quorate: the introduced member is not in the membership',
-    )
+    throw invalidArgument('the introduced member is not in the membership')
   }
   const format = wire.format || 1
   const identity = {

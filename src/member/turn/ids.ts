@@ -1,7 +1,7 @@
 /** Generates random IDs and validates request IDs. */
 
 import { hexOf } from '../../base/hex.ts'
-import { Code, EtcdError } from '../../errors/index.ts'
+import { invalidArgument } from '../../errors/index.ts'
 import { requestIdOf } from '../../mvcc/model/keys.ts'
 import type { Random } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
@@ -25,10 +25,7 @@ export function mintRequestId(random: Random): RequestId {
  */
 export function requireRequestId({ requestId: id }: quorate.member.ICall): RequestId {
   if (id?.length !== REQUEST_ID_BYTES) {
-    throw new EtcdError(
-      Code.InvalidArgument,
-      `quorate: a write requires a ${REQUEST_ID_BYTES}-byte request ID`,
-    )
+    throw invalidArgument(`a write requires a ${REQUEST_ID_BYTES}-byte request ID`)
   }
   return requestIdOf(id)
 }

@@ -1,5 +1,5 @@
 /** Backup storage: an R2 bucket, or locally a directory behind workerd's disk service. */
-import { Code, EtcdError } from '../../errors/index.ts'
+import { Code, EtcdError, invalidArgument } from '../../errors/index.ts'
 import { pause } from '../transport/pause.ts'
 
 export interface BucketEnv {
@@ -41,7 +41,7 @@ export function backupBucket({ BACKUPS, BACKUP_FILES }: BucketEnv): Bucket {
 /** Throws an EtcdError if `key` is not a valid backup key or would escape the directory. */
 export function checkBackupKey(key: string): string {
   if (KEY.test(key) && !key.split('/').some((part) => /^\.+$/.test(part))) return key
-  throw new EtcdError(Code.InvalidArgument, 'quorate: invalid backup key')
+  throw invalidArgument('invalid backup key')
 }
 
 /** The delay before each retry, in milliseconds. After the last one, the caller gets the error. */

@@ -13,7 +13,7 @@ import {
   placementWarnings,
   storedJurisdiction,
 } from '../../cluster/regions.ts'
-import { Code, EtcdError } from '../../errors/index.ts'
+import { invalidArgument } from '../../errors/index.ts'
 import { MAX_INITIAL_MEMBERS } from '../../limits.ts'
 
 /** The placement requested for a new cluster. Null selects the configured value. */
@@ -34,7 +34,7 @@ export function specFromJSON(body: Uint8Array): ClusterSpec {
     json = null
   }
   if (typeof json !== 'object' || json === null || Array.isArray(json)) {
-    throw invalidSpec(
+    throw invalidArgument(
       'the body must be empty or a JSON object like {"members":["m1",…],"regions":["wnam",…]}',
     )
   }
@@ -46,7 +46,7 @@ export function specFromJSON(body: Uint8Array): ClusterSpec {
   } = json as Record<string, unknown>
   const [unknown] = Object.keys(rest)
   if (unknown !== undefined)
-    throw invalidSpec(
+    throw invalidArgument(
       `unknown field "${unknown.slice(0, 64)}". Valid fields: members, regions, jurisdiction`,
     )
   return {
@@ -71,7 +71,7 @@ function parseJurisdiction(value: unknown): string | null {
   if (value === null) return null
   // An empty value is more likely an unset shell variable than a decision to drop the restriction.
   if (typeof value !== 'string' || value === '')
-    throw invalidSpec(`jurisdiction must be a name such as "eu", or "${NO_JURISDICTION}"`)
+    throw invalidArgument(`jurisdiction must be a name such as "eu", or "${NO_JURISDICTION}"`)
   return storedJurisdiction(value)
 }
 
@@ -83,9 +83,9 @@ export function isEmptySpec({ members, regions, jurisdiction }: ClusterSpec): bo
 function parseNames(field: string, list: unknown): readonly string[] | null {
   if (list === null) return null
   if (!Array.isArray(list) || list.some((item) => typeof item !== 'string'))
-    throw invalidSpec(`${field} must be an array of strings`)
+    throw invalidArgument(`${field} must be an array of strings`)
   if (list.length === 0 || list.length > MAX_INITIAL_MEMBERS)
-    throw invalidSpec(`a new cluster must have 1 to ${MAX_INITIAL_MEMBERS} ${field}`)
+    throw invalidArgument(`a new cluster must have 1 to ${MAX_INITIAL_MEMBERS} ${field}`)
   return list as string[]
 }
 
@@ -105,11 +105,11 @@ export function resolvePlacement(
     jurisdiction === configuredJurisdiction(env) ? env : { QUORATE_JURISDICTION: jurisdiction }
   const regions = spec.regions ?? configuredRegions(defaults, members.length)
   if (members.length !== regions.length)
-    throw invalidSpec('members and regions must have the same length')
+    throw invalidArgument('members and regions must have the same length')
   const bad = members.find((name) => !isName(name))
   if (bad !== undefined)
-    throw invalidSpec('a member name must be 1 to 63 characters of a-z, 0-9 and -')
-  if (new Set(members).size !== members.length) throw invalidSpec('member names must be unique')
+    throw invalidArgument('a member name must be 1 to 63 characters of a-z, 0-9 and -')
+  if (new Set(members).size !== members.length) throw invalidArgument('member names must be unique')
   const initialMembers = members.map((name, i) => {
     return { name, region: parseRegion(regions[i] ?? AUTO_REGION), clientUrl: '' }
   })
@@ -120,10 +120,6 @@ export function resolvePlacement(
 
 function memberName(_: unknown, i: number): string {
   return `m${i + 1}`
-}
-
-export function invalidSpec(message: string): EtcdError {
-  return new EtcdError(Code.InvalidArgument, `quorate: ${message}`)
 }
 
 /** `learners` names the members that do not vote, which include read replicas. */

@@ -6,7 +6,7 @@ import { EMPTY } from '../../base/bytes.ts'
 import { type ClusterRecord, type ListChange, sameInitialMembers } from '../../cluster/list.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { parseRegion } from '../../cluster/regions.ts'
-import { Code, EtcdError } from '../../errors/index.ts'
+import { Code, EtcdError, invalidArgument } from '../../errors/index.ts'
 import { clusterId } from '../../types.ts'
 import { Method } from '../context/contract.ts'
 import type { RequestContext } from '../http/request-context.ts'
@@ -23,7 +23,7 @@ import {
 import { bootstrapAuth, isAuthEnabled, removeRootPasswordHash } from '../service/authenticate.ts'
 import { bodyOrThrow } from '../service/members.ts'
 import type { Admin } from './authorize.ts'
-import { type ClusterSpec, invalidSpec, isEmptySpec, resolvePlacement } from './cluster-json.ts'
+import { type ClusterSpec, isEmptySpec, resolvePlacement } from './cluster-json.ts'
 import { changeList, findClusters } from './cluster-list-calls.ts'
 
 export type ClustersEnv = GateEnv & IdentityEnv & PasswordEnv & InitialMembersEnv
@@ -103,9 +103,9 @@ export function defaultClusterRecord<E extends ClustersEnv>(
   if (isEmptySpec(spec)) return record
   const { jurisdiction, initialMembers } = resolvePlacement(spec, env)
   if (jurisdiction !== record.jurisdiction)
-    throw invalidSpec("the default cluster's jurisdiction must match QUORATE_JURISDICTION")
+    throw invalidArgument("the default cluster's jurisdiction must match QUORATE_JURISDICTION")
   if (!sameInitialMembers(initialMembers, record.initialMembers)) {
-    throw invalidSpec(
+    throw invalidArgument(
       "the default cluster's members and regions must match QUORATE_MEMBERS and QUORATE_REGIONS",
     )
   }

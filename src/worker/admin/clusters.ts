@@ -7,7 +7,7 @@ import { EMPTY } from '../../base/bytes.ts'
 import type { ListChange } from '../../cluster/list.ts'
 import { encodeListChange } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
-import { Code, Errors, EtcdError } from '../../errors/index.ts'
+import { Code, Errors, EtcdError, invalidArgument } from '../../errors/index.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { type CallResponse, Method } from '../context/contract.ts'
 import { readBody } from '../http/body.ts'
@@ -52,10 +52,7 @@ export async function cluster<E extends ClustersEnv>(
 
 /** Returns the error for an invalid cluster name. */
 export function invalidClusterName(): EtcdError {
-  return new EtcdError(
-    Code.InvalidArgument,
-    'quorate: a cluster name must be 1 to 63 characters of a-z, 0-9 and -',
-  )
+  return invalidArgument('a cluster name must be 1 to 63 characters of a-z, 0-9 and -')
 }
 
 async function get<E extends ClustersEnv>(context: RequestContext<E>): Promise<Response> {

@@ -67,11 +67,8 @@ export async function health<E>(context: RequestContext<E>): Promise<Response> {
   const excluded = query.getAll('exclude')
   const alarm = (await alarms).find((name) => !excluded.includes(name))
   if (alarm !== undefined) return healthResponse(`ALARM ${alarm}`)
-  if ((await leader) != null) {
-    const error = await leader
-    // For any other error, such as an unreachable member, the read's error is more informative.
-    if (error?.reason === 'noLeader') return healthResponse('RAFT NO LEADER')
-  }
+  // For any other error, such as an unreachable member, the read's error is more informative.
+  if ((await leader)?.reason === 'noLeader') return healthResponse('RAFT NO LEADER')
   const error = await read
   return healthResponse(error === null ? '' : `RANGE ERROR:${error.message}`)
 }

@@ -5,7 +5,7 @@
  * the caller must be root if auth is enabled.
  */
 
-import { Code, Errors, EtcdError } from '../../errors/index.ts'
+import { Errors, type EtcdError, invalidArgument } from '../../errors/index.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { Method } from '../context/contract.ts'
 import { readBody } from '../http/body.ts'
@@ -128,5 +128,5 @@ function readForce(body: Uint8Array): boolean {
   } catch {
     // Fall through to the error below.
   }
-  throw new EtcdError(Code.InvalidArgument, 'quorate: the body must be empty or {"force":true}')
+  throw invalidArgument('the body must be empty or {"force":true}')
 }

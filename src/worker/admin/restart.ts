@@ -4,7 +4,7 @@
  */
 
 import { EMPTY } from '../../base/bytes.ts'
-import { Code } from '../../errors/index.ts'
+import { Code, invalidArgument } from '../../errors/index.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { Method } from '../context/contract.ts'
 import { readBody } from '../http/body.ts'
@@ -15,7 +15,6 @@ import type { IdentityEnv } from '../identity/identity.ts'
 import { type AuthMethod, auditOperation, describeChange } from '../logging/audit.ts'
 import { bodyOrThrow, callMember } from '../service/members.ts'
 import { authorizeAdmin } from './authorize.ts'
-import { invalidSpec } from './cluster-json.ts'
 
 /** Responds once the member's next incarnation has started. */
 export async function restart<E extends GateEnv & IdentityEnv>(
@@ -26,7 +25,7 @@ export async function restart<E extends GateEnv & IdentityEnv>(
   const admin = await authorizeAdmin('POST /restart', context)
   if (admin instanceof Response) return admin
   const text = new TextDecoder().decode(await readBody(context)).trim()
-  if (text !== '' && text !== '{}') throw invalidSpec('the body must be empty or {}')
+  if (text !== '' && text !== '{}') throw invalidArgument('the body must be empty or {}')
   await restartMember(context, admin.proof)
   return jsonResponse({ cluster, member })
 }

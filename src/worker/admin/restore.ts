@@ -17,7 +17,7 @@ import { EMPTY, equalBytes } from '../../base/bytes.ts'
 import { FormatError, type ReadAt, Reader, SIGNATURE_BYTES } from '../../bbolt/index.ts'
 import type { ClusterRecord } from '../../cluster/list.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
-import { Code, Errors, EtcdError } from '../../errors/index.ts'
+import { Code, Errors, EtcdError, invalidArgument } from '../../errors/index.ts'
 import {
   RESTORE_BLOCK_BYTES,
   RESTORE_CHUNK_BYTES,
@@ -40,7 +40,7 @@ import { bodyOrThrow, edgeCall } from '../service/members.ts'
 import { pause } from '../transport/pause.ts'
 import { authorizeAdmin } from './authorize.ts'
 import { type Bucket, type BucketEnv, backupBucket, checkBackupKey } from './bucket.ts'
-import { invalidSpec, resolvePlacement, specFromQuery, warningsToJSON } from './cluster-json.ts'
+import { resolvePlacement, specFromQuery, warningsToJSON } from './cluster-json.ts'
 import { type ClustersEnv, provisionCluster } from './cluster-provisioning.ts'
 import { type ProgressReporter, withProgress } from './progress.ts'
 import { authorizeReplacement, replaceDefault } from './replace-default.ts'
@@ -158,10 +158,10 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
   // The snapshot could bring its own users.
   if (admin.proof === 'api key') throw Errors.apiKeyForbidden()
   if (replace && cluster !== DEFAULT_CLUSTER)
-    throw invalidSpec('only the default cluster can be replaced. Delete a named cluster first')
-  if (force && !replace) throw invalidSpec('force=true requires replace=true')
+    throw invalidArgument('only the default cluster can be replaced. Delete a named cluster first')
+  if (force && !replace) throw invalidArgument('force=true requires replace=true')
   if (replace && callOptions(context.headers).requestId !== null)
-    throw invalidSpec(
+    throw invalidArgument(
       'replace=true does not support Quorate-Request-Id, because every attempt erases the data again',
     )
   const bump = parseBump(query)
@@ -300,8 +300,7 @@ async function importSnapshot<E>(
   try {
     return await attempt.import(file, options, request)
   } catch (e) {
-    if (e instanceof FormatError || e instanceof SnapshotError)
-      throw new EtcdError(Code.InvalidArgument, `quorate: ${e.message}`)
+    if (e instanceof FormatError || e instanceof SnapshotError) throw invalidArgument(e.message)
     throw e
   }
 }
@@ -319,8 +318,7 @@ async function openUpload(
   { body, headers }: Request,
   skipHashCheck: boolean,
 ): Promise<AsyncIterable<Uint8Array>> {
-  if (body === null)
-    throw new EtcdError(Code.InvalidArgument, 'quorate: the request body must contain the snapshot')
+  if (body === null) throw invalidArgument('the request body must contain the snapshot')
   const { head, all, cancel } = await withBodyTimeout(peekBody(body, SIGNATURE_BYTES))
   const declared = headers.get('content-length')
   try {
@@ -394,15 +392,9 @@ function parseBump(query: URLSearchParams): number {
   const text = query.get('bump-revision') ?? '0'
   const bump = /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN
   if (!Number.isSafeInteger(bump))
-    throw new EtcdError(
-      Code.InvalidArgument,
-      'quorate: bump-revision must be a non-negative integer',
-    )
+    throw invalidArgument('bump-revision must be a non-negative integer')
   if (bump > 0 !== (query.get('mark-compacted') === 'true')) {
-    throw new EtcdError(
-      Code.InvalidArgument,
-      'quorate: bump-revision and mark-compacted=true must be used together',
-    )
+    throw invalidArgument('bump-revision and mark-compacted=true must be used together')
   }
   return bump
 }

@@ -5,7 +5,7 @@
 
 import { concat, equalBytes } from '../../base/bytes.ts'
 import { isDatabase, type ReadAt } from '../../bbolt/index.ts'
-import { Code, Errors, EtcdError } from '../../errors/index.ts'
+import { Code, Errors, EtcdError, invalidArgument } from '../../errors/index.ts'
 import { RESTORE_BLOCK_BYTES, RESTORE_CACHE_BLOCKS } from '../../limits.ts'
 import { Sha256 } from '../service/sha256.ts'
 
@@ -119,14 +119,11 @@ export function hasTrailingHash(length: number): boolean {
 function checkSnapshotLength(length: number, skipHashCheck: boolean): void {
   if (skipHashCheck || hasTrailingHash(length)) return
   if (length % SECTOR !== 0) throw notASnapshot('it is truncated')
-  throw new EtcdError(
-    Code.InvalidArgument,
-    'quorate: the snapshot has no hash. Set skip-hash-check=true to restore it anyway',
-  )
+  throw invalidArgument('the snapshot has no hash. Set skip-hash-check=true to restore it anyway')
 }
 
 function notASnapshot(problem: string): EtcdError {
-  return new EtcdError(Code.InvalidArgument, `quorate: invalid snapshot: ${problem}`)
+  return invalidArgument(`invalid snapshot: ${problem}`)
 }
 
 /**
@@ -145,10 +142,7 @@ export async function checkUpload(
   for await (const chunk of file) {
     total += chunk.length
     if (total > options.maxBytes)
-      throw new EtcdError(
-        Code.InvalidArgument,
-        `quorate: the file is larger than ${options.maxBytes} bytes`,
-      )
+      throw invalidArgument(`the file is larger than ${options.maxBytes} bytes`)
     for (let at = 0; at < chunk.length; ) {
       const part = chunk.subarray(at, at + block.length - filled)
       block.set(part, filled)
@@ -187,9 +181,7 @@ async function hashAllButTail(
   tail: Uint8Array,
   block: Uint8Array,
 ): Promise<Uint8Array> {
-  const all = new Uint8Array(tail.length + block.length)
-  all.set(tail)
-  all.set(block, tail.length)
+  const all = concat([tail, block])
   const end = Math.max(0, all.length - SHA_BYTES)
   await sha.update(all.subarray(0, end))
   return all.slice(end)

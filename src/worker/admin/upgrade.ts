@@ -3,7 +3,7 @@
  * so that the owner can roll back. Finalizing switches the cluster to the release's format.
  */
 
-import { Code, Errors, EtcdError } from '../../errors/index.ts'
+import { Code, Errors, EtcdError, invalidArgument } from '../../errors/index.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
@@ -159,8 +159,5 @@ function parseExpectedFormat(body: Uint8Array): number | null {
   } catch {
     // Fall through to the error below.
   }
-  throw new EtcdError(
-    Code.InvalidArgument,
-    'quorate: the body must be empty or {"format":N}, where N is a positive integer',
-  )
+  throw invalidArgument('the body must be empty or {"format":N}, where N is a positive integer')
 }

@@ -10,7 +10,7 @@ import { emailUser } from '../../base/users.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import type { MemoryEnv } from '../../durable/memory.ts'
 import { isolateMemory } from '../../durable/memory.ts'
-import { Code, EtcdError, UnknownOutcome } from '../../errors/index.ts'
+import { Code, EtcdError, invalidArgument, UnknownOutcome } from '../../errors/index.ts'
 import { rpcById } from '../../etcd/rpcs.ts'
 import { authRevision } from '../../types.ts'
 import { callerAccount } from '../context/caller-account.ts'
@@ -90,9 +90,8 @@ export async function callViaBinding(
     const scope = requestScope(binding, near, trace)
     const isValid = request instanceof Uint8Array && requestId instanceof Uint8Array
     if (!isValid || typeof minRevision !== 'bigint' || typeof ageMs !== 'number')
-      throw new EtcdError(
-        Code.InvalidArgument,
-        'quorate: invalid call: request and requestId must be Uint8Arrays, minRevision a bigint, and ageMs a number',
+      throw invalidArgument(
+        'invalid call: request and requestId must be Uint8Arrays, minRevision a bigint, and ageMs a number',
       )
     const rpc = rpcById(method)
     if (rpc === undefined || (rpc.member === null && rpc.name !== 'Settle'))

@@ -1,7 +1,7 @@
 /** Serves streaming RPCs over WebSocket: `/v3/watch` and `/v3/lease/keepalive`. */
 
 import { closeCode, closeReason, streamError } from '../../base/status.ts'
-import { Code, Errors, EtcdError } from '../../errors/index.ts'
+import { Code, Errors, type EtcdError, invalidArgument } from '../../errors/index.ts'
 import { accountForMethod } from '../../etcd/call-account.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'
@@ -38,7 +38,7 @@ const decoder = new TextDecoder()
 export async function watchSocket(http: RequestContext<GatewayEnv>): Promise<Response> {
   const encoding = parseQuery(http.request.url).get('encoding') ?? 'json'
   if (encoding !== 'json' && encoding !== 'protobuf')
-    throw new EtcdError(Code.InvalidArgument, 'quorate: encoding must be "json" or "protobuf"')
+    throw invalidArgument('encoding must be "json" or "protobuf"')
   if (http.ports.checksWatches) return relayedSocket(RPCS.Watch, http, encoding)
   const socket = await openDirectWatch(await callContext(http, true), encoding)
   return socketResponse(socket as WebSocket, http.headers)

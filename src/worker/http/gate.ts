@@ -9,7 +9,7 @@
  * other headers must also confirm that the request is local.
  */
 
-import { Code, EtcdError } from '../../errors/index.ts'
+import { Code, EtcdError, invalidArgument } from '../../errors/index.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
 import { hasRootPassword } from '../identity/access-mode.ts'
 import { classifySender, type IncomingRequest } from './dns-rebinding.ts'
@@ -139,7 +139,7 @@ export function checkHostAccess(
   env: GateEnv,
 ): EtcdError | null {
   const host = classifyHost(authority)
-  if (host === null) return new EtcdError(Code.InvalidArgument, 'quorate: invalid Host header')
+  if (host === null) return invalidArgument('invalid Host header')
   if (env.QUORATE_OPEN === 'true')
     return env.QUORATE_ACCESS_AUD
       ? accessDenied('QUORATE_OPEN would bypass QUORATE_ACCESS_AUD. Remove one of them')

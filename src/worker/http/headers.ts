@@ -1,6 +1,7 @@
 /** Parses a call's headers: its timeout, token, minimum revision and idempotency key. */
 
-import { Code, Errors, EtcdError } from '../../errors/index.ts'
+import { bytesOfHex } from '../../base/hex.ts'
+import { Code, Errors, EtcdError, invalidArgument } from '../../errors/index.ts'
 import { MAX_STREAM_TIMEOUT_MS, MAX_TOKEN_CHARS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import type { CallOptions } from '../context/context.ts'
 import { DEFAULT_OPTIONS } from '../context/context.ts'
@@ -46,30 +47,19 @@ function parseTimeout(headers: HeaderLookup): number | null {
 function parseMinRevision(text: string): number {
   const n = /^\d{1,16}$/.test(text) ? Number(text) : Number.NaN
   if (Number.isSafeInteger(n)) return n
-  throw new EtcdError(
-    Code.InvalidArgument,
-    'quorate: Quorate-Min-Revision must be a non-negative decimal integer',
-  )
+  throw invalidArgument('Quorate-Min-Revision must be a non-negative decimal integer')
 }
 
 function parseRequestAge(text: string): number {
   if (/^\d{1,9}$/.test(text)) return Number(text)
-  throw new EtcdError(
-    Code.InvalidArgument,
-    'quorate: Quorate-Request-Age must be a whole number of milliseconds',
-  )
+  throw invalidArgument('Quorate-Request-Age must be a whole number of milliseconds')
 }
 
 function parseRequestId(text: string): Uint8Array {
   if (!/^[0-9a-fA-F]{32}$/.test(text)) {
-    throw new EtcdError(
-      Code.InvalidArgument,
-      'quorate: Quorate-Request-Id must be 32 hexadecimal digits (16 random bytes)',
-    )
+    throw invalidArgument('Quorate-Request-Id must be 32 hexadecimal digits (16 random bytes)')
   }
-  const bytes = new Uint8Array(16)
-  for (let i = 0; i < 16; i++) bytes[i] = Number.parseInt(text.slice(i * 2, i * 2 + 2), 16)
-  return bytes
+  return bytesOfHex(text)
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Extracts the cluster, the member and the API path from a URL. The rest is not forwarded. */
 import { DEFAULT_CLUSTER, isName } from '../../cluster/names.ts'
-import { Code, EtcdError } from '../../errors/index.ts'
+import { invalidArgument } from '../../errors/index.ts'
 import type { Target } from '../context/contract.ts'
 
 const NEAREST: Target = { cluster: DEFAULT_CLUSTER, member: null }
@@ -41,16 +41,9 @@ export function resolveTarget(path: string, clusterHeader: string | null): Resol
   if ((cluster !== undefined && !isName(cluster)) || (member !== undefined && !isName(member)))
     return null
   if (clusterHeader !== null) {
-    if (!isName(clusterHeader))
-      throw new EtcdError(
-        Code.InvalidArgument,
-        'quorate: Quorate-Cluster is not a valid cluster name',
-      )
+    if (!isName(clusterHeader)) throw invalidArgument('Quorate-Cluster is not a valid cluster name')
     if (cluster !== undefined && cluster !== clusterHeader) {
-      throw new EtcdError(
-        Code.InvalidArgument,
-        'quorate: the path and the Quorate-Cluster header specify different clusters',
-      )
+      throw invalidArgument('the path and the Quorate-Cluster header specify different clusters')
     }
   }
   const target = { cluster: cluster ?? clusterHeader ?? DEFAULT_CLUSTER, member: member ?? null }
@@ -77,9 +70,6 @@ export function decodePath(path: string): string {
   try {
     return decodeURIComponent(path.startsWith('/v3/') ? path : path.replace(/%2f/gi, '%252f'))
   } catch {
-    throw new EtcdError(
-      Code.InvalidArgument,
-      'quorate: the URL path contains an invalid percent-encoding',
-    )
+    throw invalidArgument('the URL path contains an invalid percent-encoding')
   }
 }

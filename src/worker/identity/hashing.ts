@@ -3,7 +3,7 @@
 import { base64, bytesOfBase64 } from '../../base/base64.ts'
 import { hexOf } from '../../base/hex.ts'
 import { NetworkRateLimiter } from '../../base/rate-limiter.ts'
-import { Code, Errors, EtcdError } from '../../errors/index.ts'
+import { Errors, invalidArgument } from '../../errors/index.ts'
 import { decode, encode } from '../../etcd/codec.ts'
 import { checkProposalSize } from '../../etcd/rpcs.ts'
 import {
@@ -29,10 +29,7 @@ export function checkUserAdd(message: Uint8Array): void {
   checkProposalSize(message)
   const { name, password, options } = decode('AuthUserAddRequest', message)
   if (new TextEncoder().encode(name).length > MAX_USER_NAME_BYTES) {
-    throw new EtcdError(
-      Code.InvalidArgument,
-      `quorate: the user name exceeds ${MAX_USER_NAME_BYTES} bytes`,
-    )
+    throw invalidArgument(`the user name exceeds ${MAX_USER_NAME_BYTES} bytes`)
   }
   if (!options?.noPassword) checkPasswordLength(password)
 }
@@ -44,15 +41,15 @@ export function checkChangePassword(message: Uint8Array): void {
   checkPasswordLength(password)
   // Only root may supply a hash, which decides what each login costs.
   if (password === '' && hasCurrentPassword(message))
-    throw new EtcdError(Code.InvalidArgument, 'quorate: the new password must not be empty')
+    throw invalidArgument('the new password must not be empty')
   if (password === '' && hashed.length > MAX_HASH_CHARS) {
     const detail = `the password hash exceeds ${MAX_HASH_CHARS} characters`
-    throw new EtcdError(Code.InvalidArgument, `quorate: ${detail}`)
+    throw invalidArgument(detail)
   }
   const cost = password === '' ? hashCost(hashed) : null
   if (cost === null || cost <= MAX_BCRYPT_COST) return
   const detail = `bcrypt cost ${cost} is too slow to verify. The maximum is ${MAX_BCRYPT_COST}`
-  throw new EtcdError(Code.InvalidArgument, `quorate: ${detail}`)
+  throw invalidArgument(detail)
 }
 
 /** Reports whether a UserChangePassword request is for the caller's own password. */

@@ -1,6 +1,6 @@
 /** The RPCs that wait for every member of a cluster. See docs/internals/settle.md. */
 
-import { Code, Errors, EtcdError } from '../../errors/index.ts'
+import { Errors, invalidArgument } from '../../errors/index.ts'
 import { decode, encode, type Messages } from '../../etcd/codec.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'
 import { decodeSetCacheLifetime, missingMemberWaitMs, settleWaitMs } from '../../etcd/settle.ts'
@@ -28,9 +28,8 @@ export async function settle(
   const request = decode('SettleRequest', message)
   const revision = Number(request.revision)
   if (revision < 1 || !Number.isSafeInteger(revision))
-    throw new EtcdError(
-      Code.InvalidArgument,
-      `quorate: cannot settle revision ${request.revision}: pass the revision of a write`,
+    throw invalidArgument(
+      `cannot settle revision ${request.revision}: pass the revision of a write`,
     )
   const goal = { revision, cluster: fromU64(request.clusterId) }
   const response = await awaitMembers(goal, `revision ${revision}`, context, request.timeoutMs)

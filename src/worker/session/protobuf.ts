@@ -1,7 +1,7 @@
 /** Handles protobuf requests and call options for both sessions and bindings. */
 
 import { EMPTY } from '../../base/bytes.ts'
-import { Code, EtcdError } from '../../errors/index.ts'
+import { invalidArgument } from '../../errors/index.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { checkMessageSize } from '../../etcd/rpcs.ts'
 import { MAX_STREAM_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
@@ -43,7 +43,7 @@ type OptionFields = Pick<
 export function toCallOptions(call: OptionFields): CallOptions {
   const { timeoutMs, requestId } = call
   if (requestId.length !== 0 && requestId.length !== REQUEST_ID_BYTES)
-    throw new EtcdError(Code.InvalidArgument, 'quorate: request_id must be 16 random bytes')
+    throw invalidArgument('request_id must be 16 random bytes')
   return {
     token: null,
     verified: null,
