@@ -38,7 +38,7 @@ import {
   loadCrashes,
 } from './ports.ts'
 import { ClientSockets } from './sockets.ts'
-import { acceptStream, durableTransport, PEER_ORIGIN } from './transport.ts'
+import { acceptStream, DurableTransport, PEER_ORIGIN } from './transport.ts'
 
 export interface MemberEnv extends MemoryEnv, Readonly<Partial<Record<SettingName, string>>> {
   readonly MEMBERS: DurableObjectNamespace
@@ -130,7 +130,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
       sql: durableSql(this.ctx.storage),
       clock: durableClock,
       random: durableRandom,
-      transport: durableTransport(this.env.MEMBERS, limiter),
+      transport: new DurableTransport(this.env.MEMBERS, limiter),
       alarm: this.#alarm,
       sockets: this.#sockets,
       locator: durableLocator(traceUrl(this.env), limiter),

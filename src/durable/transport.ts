@@ -19,18 +19,11 @@ import { memberStub } from './stub.ts'
 
 export const PEER_ORIGIN = 'http://peer.quorate.internal'
 
-export function durableTransport(
-  namespace: DurableObjectNamespace,
-  limiter: ConnectionLimiter,
-): Transport {
-  return new DurableTransport(namespace, limiter)
-}
-
 /**
  * Caches one stub per peer and discards it after an error. Requests are aborted on timeout, because
  * a hung peer would otherwise hold the connection slots needed to reach the others.
  */
-class DurableTransport implements Transport {
+export class DurableTransport implements Transport {
   readonly #namespace: DurableObjectNamespace
   readonly #limiter: ConnectionLimiter
   readonly #stubs = new Map<string, DurableObjectStub>()

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { ConnectionLimiter } from '../../src/durable/connection-limiter.ts'
-import { durableTransport } from '../../src/durable/transport.ts'
+import { DurableTransport } from '../../src/durable/transport.ts'
 import {
   MAX_CALLS_IN_FLIGHT,
   OVERLOADED_PEER_PAUSE_MS,
@@ -18,7 +18,7 @@ function failingTransport(error: Error) {
     throw error
   }
   const namespace = { idFromName: String, get: (object: string) => ({ fetch: fetch(object) }) }
-  const transport = durableTransport(namespace as never, new ConnectionLimiter())
+  const transport = new DurableTransport(namespace as never, new ConnectionLimiter())
   const request = (object: string): void =>
     transport.request({ object, region: '' }, new Uint8Array(0), PIPELINE_TIMEOUT_MS, () => {})
   const stream = (object: string): void =>
@@ -52,7 +52,7 @@ test.each(['request', 'stream'] as const)(
         return new Promise((_, reject) => signal.addEventListener('abort', reject))
       }
     const namespace = { idFromName: String, get: (object: string) => ({ fetch: hang(object) }) }
-    const transport = durableTransport(namespace as never, new ConnectionLimiter())
+    const transport = new DurableTransport(namespace as never, new ConnectionLimiter())
     const failed: string[] = []
     const call = (object: string, replica: boolean): void => {
       const [to, close] = [{ object, region: '', replica }, () => void failed.push(object)]

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { ConnectionLimiter } from '../../src/durable/connection-limiter.ts'
-import { durableTransport } from '../../src/durable/transport.ts'
+import { DurableTransport } from '../../src/durable/transport.ts'
 import type { TransportResult } from '../../src/ports.ts'
 
 /** Returns a transport whose runtime supports only `eu`, and the objects that it has called. */
@@ -20,7 +20,7 @@ function setUp() {
     }),
   })
   const members = namespace('any') as DurableObjectNamespace
-  const transport = durableTransport(members, new ConnectionLimiter())
+  const transport = new DurableTransport(members, new ConnectionLimiter())
   const request = (object: string) =>
     new Promise<TransportResult>((done) =>
       transport.request({ object, region: 'weur' }, new Uint8Array(0), 60_000, done),

@@ -220,8 +220,6 @@ export function encodeResponse(header: Header, response: WriteResponse | null): 
       return encodeRollbackResponse(header, response)
     case 'leaseGrant':
       return convert.encodeLeaseResponse(header, response.id, response.ttl)
-    case 'leaseRevoke':
-      return convert.encodeHeaderResponse(header)
     case 'auth':
       // The responses to the other auth writes have only the header.
       return encode('AuthenticateResponse', { header, token: response.token })

@@ -4,7 +4,7 @@
  */
 import { DurableObject } from 'cloudflare:workers'
 import { ConnectionLimiter } from '../../../src/durable/connection-limiter.ts'
-import { durableTransport } from '../../../src/durable/transport.ts'
+import { DurableTransport } from '../../../src/durable/transport.ts'
 import { MAX_CALLS_IN_FLIGHT } from '../../../src/limits.ts'
 import type { TransportResult } from '../../../src/ports.ts'
 
@@ -25,7 +25,7 @@ export class QuorateMember extends DurableObject<Env> {
 
   /** Returns the outcome of each call and the milliseconds until it ended. */
   async #callAll(): Promise<Response> {
-    const transport = durableTransport(this.env.MEMBERS, new ConnectionLimiter())
+    const transport = new DurableTransport(this.env.MEMBERS, new ConnectionLimiter())
     const startedAt = Date.now()
     const timed = (outcome: string) => ({ outcome, ms: Date.now() - startedAt })
     const request = (object: string, timeoutMs: number) =>
