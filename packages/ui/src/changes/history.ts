@@ -1,11 +1,10 @@
 /** Reads and follows the history of the keys that the user may read. */
 import type { Change, HistoryPage, HistoryRevision } from '@quorate/client'
-import { useEffect, useState } from 'preact/hooks'
+import { useState } from 'preact/hooks'
 import { RESULT_KEY_PREFIX } from '../../../../src/rollout/index.ts'
 import type { Span } from '../keys/raw.ts'
 import { readableSpans, toClientRange } from '../keys/read.ts'
-import { describeError } from '../parts/describe-error.ts'
-import { type LoadFailure, useRetry } from '../parts/retry.ts'
+import { useRetrying } from '../parts/retry.ts'
 import { hasReason } from '../reason.ts'
 import type { Session } from '../session.ts'
 
@@ -42,17 +41,13 @@ export function useHistory(session: Session, range: Span, limit: number, filter:
   const [hasNewer, setHasNewer] = useState(false)
   /** The `maxRevision` of the older page that is being loaded. */
   const [older, setOlder] = useState<bigint | null>(null)
-  const [failure, setFailure] = useState<LoadFailure | null>(null)
-  const retries = useRetry(failure)
-  useEffect(() => {
-    const controller = new AbortController()
-    const { signal } = controller
+  const load = (signal: AbortSignal, onLoaded: () => void) => {
     const follow = async () => {
       for (let latest: HistoryPage | undefined; ; ) {
         latest = await readMatches(session, range, { limit, signal }, filter, latest)
         signal.throwIfAborted()
         setPages([latest])
-        setFailure(null)
+        onLoaded()
         do await new Promise((resolve) => setTimeout(resolve, REFRESH_MS))
         while (document.hidden && !signal.aborted)
         await waitForChange(session, range, latest.revision, signal)
@@ -68,14 +63,13 @@ export function useHistory(session: Session, range: Span, limit: number, filter:
       setOlder(null)
     }
     const awaitNewer = async () => {
-      setFailure(null)
+      onLoaded()
       await waitForChange(session, range, pages[0]?.revision ?? 0n, signal)
       if (!signal.aborted) setHasNewer(true)
     }
-    const work = !isPaused ? follow() : older === null ? awaitNewer() : append(older)
-    work.catch((thrown) => signal.aborted || setFailure({ message: describeError(thrown) }))
-    return () => controller.abort()
-  }, [session, limit, isPaused, older, retries])
+    return !isPaused ? follow() : older === null ? awaitNewer() : append(older)
+  }
+  const failure = useRetrying(load, [session, limit, isPaused, older])
   const setLive = (isLive: boolean) => {
     setPaused(!isLive)
     setHasNewer(false)

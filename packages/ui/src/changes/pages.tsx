@@ -4,11 +4,10 @@ import { Archive, ChevronLeft, ChevronRight, Clock, History, Lock } from 'lucide
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { usePlainKeys } from '../config/prefixes.tsx'
 import { formatKey, type Raw, rawOf } from '../keys/raw.ts'
-import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
 import { Icon } from '../parts/icon.tsx'
 import { EmptyState, PageHeader } from '../parts/layout.tsx'
-import { type LoadFailure, useRetry } from '../parts/retry.ts'
+import { useRetrying } from '../parts/retry.ts'
 import { hrefOf, navigate } from '../router.ts'
 import type { Session } from '../session.ts'
 import { readHistory } from './history.ts'
@@ -111,18 +110,10 @@ export function RevisionPage({ session, revision }: RevisionProps) {
 
 function RevisionDetails({ session, revision }: RevisionProps) {
   const [page, setPage] = useState<HistoryPage | null>(null)
-  const [failure, setFailure] = useState<LoadFailure | null>(null)
   const [target, setTarget] = useState<RollbackTarget | null>(null)
-  const retries = useRetry(failure)
-  useEffect(() => {
-    const controller = new AbortController()
-    const { signal } = controller
-    readHistory(session, spanOfScope(ALL), { limit: 1, maxRevision: revision, signal }).then(
-      setPage,
-      (thrown) => signal.aborted || setFailure({ message: describeError(thrown) }),
-    )
-    return () => controller.abort()
-  }, [session, retries])
+  const read = (signal: AbortSignal) =>
+    readHistory(session, spanOfScope(ALL), { limit: 1, maxRevision: revision, signal })
+  const failure = useRetrying((signal) => read(signal).then(setPage), [session])
   if (page === null)
     return failure ? <Failure>{failure.message}</Failure> : <p class="loading">Loading…</p>
   const { compactRevision } = page

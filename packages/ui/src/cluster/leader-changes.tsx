@@ -1,14 +1,8 @@
 /** Lists recent leader changes and their causes. */
-import { useEffect, useState } from 'preact/hooks'
-import {
-  joinedNames,
-  type LeaderChange,
-  type Merged,
-  readLeaderChanges,
-} from '../operations/events.ts'
+import { joinedNames, readLeaderChanges } from '../operations/events.ts'
 import { Failure } from '../parts/dialog.tsx'
 import { Card } from '../parts/layout.tsx'
-import { startPolling } from '../parts/polling.ts'
+import { usePolled } from '../parts/polling.ts'
 import { RelativeTime } from '../parts/relative-time.tsx'
 import { Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
@@ -25,28 +19,19 @@ export interface LeaderChangesProps {
 }
 
 export function LeaderChanges({ session, cluster }: LeaderChangesProps) {
-  const [{ items, errors }, setChanges] = useState<Merged<LeaderChange>>({ items: [], errors: [] })
-  const names = joinedNames(cluster.members).join()
+  const names = joinedNames(cluster.members)
   // Reload at once when the term or a member's state changes.
   const states = `${cluster.leader?.status?.raftTerm} ${cluster.members.map(({ state }) => state)}`
-  useEffect(() => {
-    const poll = async (isStopped: () => boolean) => {
-      const found = await readLeaderChanges(session, names.split(','))
-      if (!isStopped()) setChanges(found)
-    }
-    return startPolling(
-      poll,
-      POLL_MS,
-      (error) => error && setChanges({ items: [], errors: [error] }),
-    )
-  }, [session, names, states])
+  const read = () => readLeaderChanges(session, names)
+  const { found, error } = usePolled(read, POLL_MS, [session, names.join(), states])
+  const errors = error ? [error] : (found?.errors ?? [])
   return (
     <Card title="Leader changes" isFlush>
       {errors.map((error) => (
         <Failure key={error}>{error}</Failure>
       ))}
       <Table
-        items={items.slice(0, MAX_CHANGES)}
+        items={found?.items.slice(0, MAX_CHANGES) ?? []}
         keyOf={({ at, term }) => `${Number(at)} ${term}`}
         empty="No recent leader changes."
         columns={[

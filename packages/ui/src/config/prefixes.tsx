@@ -7,9 +7,8 @@ import { useEffect, useState } from 'preact/hooks'
 import { contains, type Scope, spanOfScope } from '../changes/scope.ts'
 import { decodeText, folderOf, type Raw, toBytes, toRaw } from '../keys/raw.ts'
 import { QUORUM_WAIT_MS } from '../keys/read.ts'
-import { describeError } from '../parts/describe-error.ts'
 import { Icon } from '../parts/icon.tsx'
-import { type LoadFailure, useRetry } from '../parts/retry.ts'
+import { useRetrying } from '../parts/retry.ts'
 import { hrefOf, navigate, type Route } from '../router.ts'
 import type { Session } from '../session.ts'
 
@@ -21,14 +20,9 @@ export async function readPrefixes({ client }: Session, under: Raw): Promise<rea
 /** Like `readPrefixes`, and retries until it succeeds. With null, it reads nothing. */
 export function usePrefixes(session: Session, under: Raw | null) {
   const [prefixes, setPrefixes] = useState<readonly Raw[] | null>(null)
-  const [failure, setFailure] = useState<LoadFailure | null>(null)
-  const retries = useRetry(failure)
-  useEffect(() => {
-    if (under === null) return
-    readPrefixes(session, under).then(setPrefixes, (thrown) =>
-      setFailure({ message: describeError(thrown) }),
-    )
-  }, [session, retries])
+  const failure = useRetrying(async () => {
+    if (under !== null) setPrefixes(await readPrefixes(session, under))
+  }, [session])
   return { prefixes, failure }
 }
 

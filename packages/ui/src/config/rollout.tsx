@@ -1,16 +1,15 @@
 /** The card of a prefix's rollout: its progress while it runs, and its result afterwards. */
 import { EndRollout, type Rollout } from '@quorate/client/rpc'
 import { CircleCheck, LoaderCircle } from 'lucide'
-import { useEffect, useMemo, useState } from 'preact/hooks'
+import { useMemo, useState } from 'preact/hooks'
 import { Figures, formatReason, formatSummary } from '../changes/rollouts.tsx'
 import { formatMessage, type Raw, rawOf, toBytes } from '../keys/raw.ts'
 import { mayWrite } from '../keys/read.ts'
-import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { Icon } from '../parts/icon.tsx'
 import { Card } from '../parts/layout.tsx'
 import { RelativeTime } from '../parts/relative-time.tsx'
-import { type LoadFailure, useRetry } from '../parts/retry.ts'
+import { useRetrying } from '../parts/retry.ts'
 import { hasReason } from '../reason.ts'
 import { hrefOf } from '../router.ts'
 import { clusterURL, type Session } from '../session.ts'
@@ -150,17 +149,10 @@ function Stages({ rollout: { stages, percent } }: Pick<Props, 'rollout'>) {
 /** Apps may serve the trial from their caches until the revision of its end has settled. */
 function Settled({ session, revision }: { readonly session: Session; readonly revision: bigint }) {
   const [isSettled, setSettled] = useState(false)
-  const [failure, setFailure] = useState<LoadFailure | null>(null)
-  const retries = useRetry(failure)
-  useEffect(() => {
-    const controller = new AbortController()
-    const { signal } = controller
-    session.client.settle(revision, { signal }).then(
-      () => setSettled(true),
-      (thrown) => signal.aborted || setFailure({ message: describeError(thrown) }),
-    )
-    return () => controller.abort()
-  }, [session, retries])
+  const failure = useRetrying(
+    (signal) => session.client.settle(revision, { signal }).then(() => setSettled(true)),
+    [session],
+  )
   if (failure && !isSettled)
     return <Failure>Not confirmed: some users may still be in the trial. {failure.message}</Failure>
   return (

@@ -2,14 +2,13 @@
 import type { Entry } from '@quorate/client'
 import { isFieldName } from '@quorate/client/internal'
 import { GetSchema } from '@quorate/client/rpc'
-import { useEffect, useState } from 'preact/hooks'
+import { useState } from 'preact/hooks'
 import { isResultKey } from '../../../../src/rollout/index.ts'
 import { PrefixSchema, SCHEMA_KEY_PREFIX, type ValueIssue } from '../../../../src/schema/index.ts'
 import { spanOfScope } from '../changes/scope.ts'
 import { prefixEnd, type Raw, toBytes, toRaw } from '../keys/raw.ts'
 import { follow, readableSpans, toClientRange } from '../keys/read.ts'
-import { describeError } from '../parts/describe-error.ts'
-import { type LoadFailure, useRetry } from '../parts/retry.ts'
+import { type LoadFailure, useRetrying } from '../parts/retry.ts'
 import type { Session } from '../session.ts'
 
 const KEYS_PER_READ = 500
@@ -81,44 +80,38 @@ async function load(session: Session, prefix: Raw, signal: AbortSignal) {
 
 /** Returns the configuration, which is null while it loads. The prefix must not change. */
 export function useConfiguration(session: Session, prefix: Raw) {
-  const [{ config }, setState] = useState<{ config: Configuration | null }>({ config: null })
-  const [failure, setFailure] = useState<LoadFailure | null>(null)
+  /** The configuration is undefined until it has loaded, and null if there is no schema. */
+  const [{ config }, setState] = useState<{ config?: Configuration | null | undefined }>({})
   const [reloads, setReloads] = useState(0)
-  // A retry would keep the cluster awake, so a missing schema is watched instead.
-  const retries = useRetry(failure === NO_SCHEMA ? null : failure)
   const reload = () => setReloads((count) => count + 1)
-  useEffect(() => {
-    const controller = new AbortController()
-    const { signal } = controller
-    const run = async () => {
-      const { config, revision } = await load(session, prefix, signal)
-      signal.throwIfAborted()
-      setState({ config })
-      setFailure(config ? null : NO_SCHEMA)
-      const options = { signal, startRevision: revision + 1n }
-      const fields =
-        config &&
-        follow(session, spanOfScope({ prefix }), options, (changes) => {
-          for (const { keyBytes, revision, entry } of changes) {
-            const name = toRaw(keyBytes).slice(prefix.length)
-            record(config, name, revision, entry)
-            // The cluster accepted it, so the schema may be newer. Not every user may watch that.
-            if (config.values.get(name)?.issue) reload()
-          }
-          if (!signal.aborted) setState({ config })
-        })
-      const schemaKey = spanOfScope({ key: SCHEMA_KEY_PREFIX + prefix })
-      const schema = follow(session, schemaKey, options, ({ length }) => length > 0 && reload())
-      await Promise.all([fields, schema])
-    }
-    run().catch((thrown) => signal.aborted || setFailure({ message: describeError(thrown) }))
-    return () => controller.abort()
-  }, [session, retries, reloads])
+  const run = async (signal: AbortSignal, onLoaded: () => void) => {
+    const { config, revision } = await load(session, prefix, signal)
+    signal.throwIfAborted()
+    setState({ config })
+    onLoaded()
+    const options = { signal, startRevision: revision + 1n }
+    const fields =
+      config &&
+      follow(session, spanOfScope({ prefix }), options, (changes) => {
+        for (const { keyBytes, revision, entry } of changes) {
+          const name = toRaw(keyBytes).slice(prefix.length)
+          record(config, name, revision, entry)
+          // The cluster accepted it, so the schema may be newer. Not every user may watch that.
+          if (config.values.get(name)?.issue) reload()
+        }
+        if (!signal.aborted) setState({ config })
+      })
+    const schemaKey = spanOfScope({ key: SCHEMA_KEY_PREFIX + prefix })
+    const schema = follow(session, schemaKey, options, ({ length }) => length > 0 && reload())
+    await Promise.all([fields, schema])
+  }
+  // A retry would keep the cluster awake, so a missing schema is watched instead.
+  const failure = useRetrying(run, [session, reloads]) ?? (config === null ? NO_SCHEMA : null)
   /** Shows the user's own write, whose response can arrive before the watch reports it. */
   const onWritten = (name: Raw, revision: bigint, entry: Written | null) =>
     setState(({ config }) => {
-      if (config !== null) record(config, name, revision, entry)
+      if (config) record(config, name, revision, entry)
       return { config }
     })
-  return { config, failure, reload, onWritten }
+  return { config: config ?? null, failure, reload, onWritten }
 }

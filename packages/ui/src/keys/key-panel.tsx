@@ -13,7 +13,7 @@ import { Icon } from '../parts/icon.tsx'
 import { Card, EmptyState } from '../parts/layout.tsx'
 import { Menu } from '../parts/menu.tsx'
 import { Preformatted } from '../parts/preformatted.tsx'
-import { type LoadFailure, useRetry } from '../parts/retry.ts'
+import { useRetrying } from '../parts/retry.ts'
 import { hrefOf } from '../router.ts'
 import type { Session } from '../session.ts'
 import { useDraft } from './drafts.ts'
@@ -31,37 +31,28 @@ function useEntry(session: Session, raw: Raw) {
   const [entry, setEntry] = useState<Entry | null | undefined>(undefined)
   /** One member's copy, for when no quorum responds. */
   const [local, setLocal] = useState<Entry | null | undefined>(undefined)
-  const [failed, setFailed] = useState<LoadFailure | null>(null)
-  const retries = useRetry(failed)
-  useEffect(() => {
+  const follow = async (signal: AbortSignal, onLoaded: () => void) => {
     const key = toBytes(raw)
-    const stopped = new AbortController()
-    const { signal } = stopped
-    // `follow` reports the error if the cluster is unreachable.
+    // The watch reports the error if the cluster is unreachable.
     const readLocal = () =>
       session.client.get(key, { consistency: 'serializable' }).then(setLocal, () => {})
     const timer = setTimeout(readLocal, QUORUM_WAIT_MS)
-    const follow = async () => {
-      const watcher = await session.client.watch(key, { signal })
-      let newest = await session.client.get(key)
-      const seen = session.client.revision
-      clearTimeout(timer)
-      if (signal.aborted) return
-      setFailed(null)
+    signal.addEventListener('abort', () => clearTimeout(timer))
+    const watcher = await session.client.watch(key, { signal })
+    let newest = await session.client.get(key)
+    const seen = session.client.revision
+    clearTimeout(timer)
+    if (signal.aborted) return
+    onLoaded()
+    setEntry(newest)
+    for await (const change of watcher) {
+      if (change.revision <= (newest?.revision ?? 0n)) continue
+      if (newest === null && change.entry === null && change.revision <= seen) continue
+      newest = change.entry
       setEntry(newest)
-      for await (const change of watcher) {
-        if (change.revision <= (newest?.revision ?? 0n)) continue
-        if (newest === null && change.entry === null && change.revision <= seen) continue
-        newest = change.entry
-        setEntry(newest)
-      }
     }
-    follow().catch((thrown) => signal.aborted || setFailed({ message: describeError(thrown) }))
-    return () => {
-      clearTimeout(timer)
-      stopped.abort()
-    }
-  }, [session, raw, retries])
+  }
+  const failed = useRetrying(follow, [session, raw])
   const isStale = entry === undefined && local !== undefined
   return { entry: isStale ? local : entry, isStale, error: failed?.message ?? null }
 }

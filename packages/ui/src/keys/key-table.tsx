@@ -42,7 +42,7 @@ export function KeyTable({ session, listing, forms }: KeyTableProps) {
         </td>
         <td>
           <a href={keyHref(raw, revision)} title={origin?.message || undefined}>
-            {origin?.time ? <RelativeTime time={origin.time} /> : `revision ${revision}`}
+            {origin?.time ? <RelativeTime time={new Date(origin.time)} /> : `revision ${revision}`}
           </a>
         </td>
         {hasAuthors && (

@@ -258,12 +258,8 @@ export class Listing {
     if (this.#isReadingOrigins) return
     this.#isReadingOrigins = true
     for (let rows = this.#lacking('origin'); rows.length > 0; rows = this.#lacking('origin')) {
-      const versions = rows.map(({ raw, revision }) => ({
-        key: toBytes(raw),
-        modRevision: revision,
-      }))
       // Without an origin, the table shows only the revision.
-      const origins = await readOrigins(this.#session.client, versions).catch(() => [])
+      const origins = await readOrigins(this.#session.client, rows).catch(() => [])
       for (const [i, row] of rows.entries()) row.origin = origins[i] ?? null
       this.#onChange()
       await sleep(ORIGIN_INTERVAL_MS)

@@ -1,18 +1,12 @@
 /** Looks up when and by whom keys were last changed. */
-import type { Client } from '@quorate/client'
+import type { Client, HistoryRevision } from '@quorate/client'
+import { type Raw, toBytes } from './raw.ts'
 
-export interface Origin {
-  readonly revision: bigint
-  /** Null if the revision is older than the cluster's records. */
-  readonly time: Date | null
-  /** Empty if authentication was disabled. */
-  readonly user: string
-  readonly message: string
-}
+export type Origin = Pick<HistoryRevision, 'time' | 'user' | 'message'>
 
 export interface KeyVersion {
-  readonly key: Uint8Array
-  readonly modRevision: bigint
+  readonly raw: Raw
+  readonly revision: bigint
 }
 
 /**
@@ -27,22 +21,15 @@ export function readOrigins(
   const calls = new Map<bigint, Promise<Origin | null>>()
   return Promise.all(
     versions.map((version) => {
-      const call = calls.get(version.modRevision) ?? readOrigin(client, version)
-      calls.set(version.modRevision, call)
+      const call = calls.get(version.revision) ?? readOrigin(client, version)
+      calls.set(version.revision, call)
       return call
     }),
   )
 }
 
 async function readOrigin(client: Client, version: KeyVersion): Promise<Origin | null> {
-  const options = { maxRevision: version.modRevision, limit: 1, keysOnly: true }
-  const [found] = (await client.history(version.key, options)).revisions
-  if (found?.revision !== version.modRevision) return null
-  const { revision, time, user, message } = found
-  return {
-    revision,
-    time: time === null ? null : new Date(time),
-    user: user ?? '',
-    message: message ?? '',
-  }
+  const options = { maxRevision: version.revision, limit: 1, keysOnly: true }
+  const [found] = (await client.history(toBytes(version.raw), options)).revisions
+  return found?.revision === version.revision ? found : null
 }

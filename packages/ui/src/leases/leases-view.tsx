@@ -5,11 +5,11 @@ import { formatKey } from '../keys/raw.ts'
 import { summarize } from '../keys/summary.ts'
 import { Failure } from '../parts/dialog.tsx'
 import { Card, PageHeader } from '../parts/layout.tsx'
-import { startPolling } from '../parts/polling.ts'
+import { usePolled } from '../parts/polling.ts'
 import { Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
 import { formatDuration } from './expiry.ts'
-import { type Lease, type Leases, type Queue, readLeases } from './read.ts'
+import { type Lease, type Queue, readLeases } from './read.ts'
 
 /** The poll interval, in milliseconds. */
 const POLL_MS = 5000
@@ -20,7 +20,7 @@ const MAX_LISTED_KEYS = 5
 
 export function LeasesView({ session }: { readonly session: Session }) {
   const [limit, setLimit] = useState(PAGE_SIZE)
-  const { found, error } = useLeases(session, limit)
+  const { found, error } = usePolled(() => readLeases(session, limit), POLL_MS, [session, limit])
   const header = (
     <PageHeader
       title="Leases"
@@ -51,19 +51,6 @@ export function LeasesView({ session }: { readonly session: Session }) {
       </Card>
     </div>
   )
-}
-
-function useLeases(session: Session, limit: number) {
-  const [found, setFound] = useState<Leases | null>(null)
-  const [error, setError] = useState<string | null>(null)
-  useEffect(() => {
-    const poll = async (isStopped: () => boolean) => {
-      const next = await readLeases(session, limit)
-      if (!isStopped()) setFound(next)
-    }
-    return startPolling(poll, POLL_MS, setError)
-  }, [session, limit])
-  return { found, error }
 }
 
 function Queues({ queues }: { readonly queues: readonly Queue[] }) {

@@ -14,7 +14,7 @@ interface MemberEvents {
   readonly changes: readonly Readonly<Record<string, string>>[]
 }
 
-export interface LeaderChange {
+interface LeaderChange {
   readonly at: Date
   readonly term: string
   /** Null if the cluster was left without a leader. */
@@ -26,7 +26,7 @@ export interface LeaderChange {
 export type AdminChange = Readonly<Record<string, string>> & { readonly at: Date }
 
 /** What the members returned, newest first, and an error for each member that did not respond. */
-export interface Merged<T> {
+interface Merged<T> {
   readonly items: readonly T[]
   readonly errors: readonly string[]
 }

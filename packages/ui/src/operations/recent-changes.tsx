@@ -1,9 +1,9 @@
 /** The latest administrative changes, and who made them. */
-import { useEffect, useState } from 'preact/hooks'
+import { useState } from 'preact/hooks'
 import type { MemberInfo } from '../cluster/poll.ts'
 import { Failure } from '../parts/dialog.tsx'
 import { Card } from '../parts/layout.tsx'
-import { startPolling } from '../parts/polling.ts'
+import { usePolled } from '../parts/polling.ts'
 import { RelativeTime } from '../parts/relative-time.tsx'
 import { Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
@@ -22,19 +22,12 @@ export interface RecentChangesProps {
 }
 
 export function RecentChanges({ session, members }: RecentChangesProps) {
-  const [changes, setChanges] = useState<readonly AdminChange[] | null>(null)
-  const [errors, setErrors] = useState<readonly string[]>([])
   const [limit, setLimit] = useState(PAGE_SIZE)
-  const names = joinedNames(members).join()
-  useEffect(() => {
-    const poll = async (isStopped: () => boolean) => {
-      const found = await readChanges(session, names.split(','))
-      if (isStopped()) return
-      setChanges(found.items)
-      setErrors(found.errors)
-    }
-    return startPolling(poll, POLL_MS, (error) => error && setErrors([error]))
-  }, [session, names])
+  const names = joinedNames(members)
+  const read = () => readChanges(session, names)
+  const { found, error } = usePolled(read, POLL_MS, [session, names.join()])
+  const changes = found?.items ?? null
+  const errors = error ? [error] : (found?.errors ?? [])
   return (
     <Card
       title="Recent admin changes"

@@ -1,3 +1,4 @@
+import { useEffect, useState } from 'preact/hooks'
 import { describeError } from './describe-error.ts'
 
 /**
@@ -28,4 +29,18 @@ export function startPolling(
     stopped = true
     clearTimeout(timer)
   }
+}
+
+/** Polls `read`, starting anew when `inputs` change. Returns its latest result, and any error. */
+export function usePolled<T>(read: () => Promise<T>, ms: number, inputs: readonly unknown[]) {
+  const [found, setFound] = useState<T | null>(null)
+  const [error, setError] = useState<string | null>(null)
+  useEffect(() => {
+    const poll = async (isStopped: () => boolean) => {
+      const next = await read()
+      if (!isStopped()) setFound(next)
+    }
+    return startPolling(poll, ms, setError)
+  }, inputs)
+  return { found, error }
 }

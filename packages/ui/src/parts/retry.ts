@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'preact/hooks'
+import { describeError } from './describe-error.ts'
 
 /** The delay before a retry, in milliseconds. */
 const RETRY_MS = 3000
@@ -18,4 +19,25 @@ export function useRetry(failed: LoadFailure | null): number {
     return () => clearTimeout(timer)
   }, [failed])
   return retries
+}
+
+/**
+ * Runs `work` as an effect, and again after each failure. Its signal aborts when the effect ends.
+ * Returns the last failure, until `work` calls `onLoaded`.
+ */
+export function useRetrying(
+  work: (signal: AbortSignal, onLoaded: () => void) => Promise<unknown>,
+  inputs: readonly unknown[],
+): LoadFailure | null {
+  const [failure, setFailure] = useState<LoadFailure | null>(null)
+  const retries = useRetry(failure)
+  useEffect(() => {
+    const controller = new AbortController()
+    const { signal } = controller
+    work(signal, () => setFailure(null)).catch(
+      (thrown) => signal.aborted || setFailure({ message: describeError(thrown) }),
+    )
+    return () => controller.abort()
+  }, [...inputs, retries])
+  return failure
 }
