@@ -162,8 +162,8 @@ describe('following', () => {
     ['config set shop/ a=2 --stages 10', 128, '--stages requires --rollout'],
     ['config set shop/ a=2 --rollout --bake 0s', 1, 'at least 1s'],
     ['config set shop/ a=2 --rollout --ignore nonsense', 1, 'the signals to ignore'],
-    ['config rollout shop/ a=2 --bake 5s --check x', 128, 'set shop/ a=2 --bake 5s --rollout\n'],
-    ['config rollout shop/ --file=f.json', 128, '2379 config push shop/ f.json --yes --rollout\n'],
+    ['config rollout shop/ a=2', 128, "too many arguments for 'rollout'"],
+    ['config rollout shop/ --file=f.json', 1, "unknown option '--file=f.json'"],
   ])('%s starts and writes nothing', async (line, code, text) => {
     const { run, state } = await setUp()
     expect(await run(line)).toMatchObject(result(code, text))

@@ -175,9 +175,6 @@ To start one, add --rollout to "config set" or "config push".`,
   )
     .option('--follow', 'wait for the result; exit with 0 once a promotion has settled')
     .addOption(jsonOption())
-    // The action explains the arguments that used to start a rollout.
-    .allowExcessArguments()
-    .allowUnknownOption()
     .action(showRollout)
   define(
     'abort',

@@ -4,7 +4,7 @@ import type { Command } from 'commander'
 import { checkPrefix } from '../config/stored.ts'
 import { connect } from '../connect.ts'
 import { CommandError, EXIT } from '../errors.ts'
-import { retype, shellWord, suggest } from '../output/shell.ts'
+import { shellWord, suggest } from '../output/shell.ts'
 import { show } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
 import { interruptSignal } from '../signals.ts'
@@ -18,9 +18,6 @@ import {
 } from './describe.ts'
 import { confirmEnd, follow, printJson, settleEnd } from './follow.ts'
 import { endRollout, explainUnsupported, getRollout, ifRunning } from './state.ts'
-
-/** The options with which `config rollout` used to start one, and that nothing replaces. */
-const REMOVED = ['--file', '--check', '--max-wait', '--min-successes']
 
 async function open(prefix: string, command: Command) {
   checkPrefix(prefix)
@@ -37,7 +34,6 @@ export async function showRollout(
   options: { readonly follow?: boolean; readonly json?: boolean },
   command: Command,
 ): Promise<void> {
-  if (command.args.length > 1) throw oldUsage(command)
   const { client, rollout, rejections } = await open(prefix, command)
   const rejected = formatRejections(prefix, { rejections })
   if (options.follow) {
@@ -57,22 +53,6 @@ function formatRollout(rollout: Rollout): string {
   const plan = ` Its stages are ${stages.join('%, ')}%, and its deadline is ${formatTime(deadline)}.`
   const title = `${nameOf(rollout).replace('t', 'T')} started at ${formatTime(started_at)}.`
   return `${title}${ifRunning(rollout) ? plan : ''}\n${formatState(rollout)}${formatFigures(rollout)}`
-}
-
-function oldUsage({ args, parent }: Command): CommandError {
-  const words = retype(parent?.parent)
-  const isStart = args.some((arg) => /^[^-].*=|^--(file|reset)\b/s.test(arg))
-  if (!isStart) return new CommandError(`unexpected argument "${args[1]}"`, EXIT.badArguments)
-  const file = words.includes('--file') ? words[words.indexOf('--file') + 1] : undefined
-  const kept = words.filter(
-    (word, i) => ![word, words[i - 1]].some((w) => REMOVED.includes(w ?? '')),
-  )
-  kept[kept.indexOf('rollout', kept.indexOf('config'))] = file ? 'push' : 'set'
-  return new CommandError(
-    '"config rollout" now only shows a rollout. Nothing was started.',
-    EXIT.badArguments,
-    `To start one, run:\n  quorate ${kept.join(' ')}${file ? ` ${file} --yes` : ''} --rollout`,
-  )
 }
 
 export async function abort(prefix: string, { message }: { message?: string }, command: Command) {
