@@ -141,7 +141,9 @@ export interface Restored {
 }
 
 /** Restores a backup into the cluster named by `--cluster-name`, and shows progress. */
-export async function requestRestore(command: Command, query: URLSearchParams, body?: Upload) {
+export async function requestRestore(command: Command, options: object, body?: Upload) {
+  // Options that are not set are left out, and lists are joined with commas.
+  const query = new URLSearchParams(Object.entries(options).filter(([, value]) => value))
   const globals = globalsOf(command)
   const path = `${clusterPath(globals.clusterName)}/restore?progress=true&${query}`
   const onLine: OnLine = ({ restored, size }) => {

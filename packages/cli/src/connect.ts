@@ -113,6 +113,14 @@ export function fetchFor(globals: Globals): ReturnType<typeof fetchWith> {
   }
 }
 
+/** Requests `url` for its status and headers. Returns null if there is no response. */
+export async function probe(globals: Globals, url: string): Promise<Response | null> {
+  const signal = AbortSignal.timeout(globals.commandTimeout)
+  const response = await fetchFor(globals)(url, { signal }).catch(() => null)
+  await response?.text()
+  return response
+}
+
 function tlsOptions({ cacert, cert, key, insecureSkipTlsVerify = false }: Globals): TLS {
   const read = (file: string | undefined) => file && readFile(file)
   return {

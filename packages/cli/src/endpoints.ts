@@ -2,7 +2,7 @@
 import type { Client } from '@quorate/client'
 import { type Member, MemberList } from '@quorate/client/rpc'
 import type { Command } from 'commander'
-import { baseUrl, clientTo, connect, endpointUrls, fetchFor, mayCall } from './connect.ts'
+import { baseUrl, clientTo, connect, endpointUrls, mayCall, probe } from './connect.ts'
 import { orExit } from './errors.ts'
 import { type Globals, globalsOf } from './globals.ts'
 
@@ -40,9 +40,7 @@ export async function eachEndpoint(command: Command, cluster = false): Promise<E
 /** Reports whether the first endpoint responds as Quorate. etcd cannot route a call to a member. */
 async function isQuorate(globals: Globals): Promise<boolean> {
   const [url = ''] = endpointUrls(globals)
-  const signal = AbortSignal.timeout(globals.commandTimeout)
-  const response = await fetchFor(globals)(`${baseUrl(url)}/version`, { signal }).catch(() => null)
-  await response?.text()
+  const response = await probe(globals, `${baseUrl(url)}/version`)
   return response?.headers.has('quorate-version') ?? false
 }
 

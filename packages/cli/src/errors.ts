@@ -39,6 +39,12 @@ export class CommandError extends Error {
   }
 }
 
+/** The error for a confirmation that was declined, or that needs a terminal. */
+export function notConfirmed(verb: 'changed' | 'deleted' | 'replaced'): CommandError {
+  const advice = 'Use --yes to skip the confirmation prompt.'
+  return new CommandError(`Canceled. Nothing was ${verb}.`, EXIT.error, advice)
+}
+
 /**
  * Throws if the input was not valid UTF-8. Node replaces invalid bytes with U+FFFD, which would
  * silently change a key. The error omits the input, because it may be a password.

@@ -3,7 +3,6 @@
  * loads in a quarter of the time, supports client certificates, and has no response timeout.
  */
 import type * as HTTP from 'node:http'
-import type * as HTTPS from 'node:https'
 import { createRequire } from 'node:module'
 import { pipeline, Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
@@ -25,10 +24,12 @@ export interface TLS {
 }
 
 export function fetchWith(tls: TLS): (url: string, init: RequestInit) => Promise<Response> {
-  const openers = { http: once(httpOpener), https: once(() => httpsOpener(tls)) }
+  const openers: { http?: Open; https?: Open } = {}
   return (url, { method = 'GET', headers, body, signal }) =>
     new Promise((resolve, reject) => {
-      const open = openers[url.startsWith('https:') ? 'https' : 'http']()
+      const scheme = url.startsWith('https:') ? 'https' : 'http'
+      openers[scheme] ??= createOpener(scheme, tls)
+      const open = openers[scheme]
       const options = { method, headers: headers as HTTP.OutgoingHttpHeaders }
       const request = startRequest(() => open(url, { ...options, ...(signal && { signal }) }))
       request.on('response', (response) => {
@@ -49,24 +50,10 @@ export function fetchWith(tls: TLS): (url: string, init: RequestInit) => Promise
 
 type Open = (url: string, options: HTTP.RequestOptions) => HTTP.ClientRequest
 
-function httpOpener(): Open {
-  const http: typeof HTTP = require('node:http')
-  const agent = new http.Agent({ keepAlive: true })
-  return (url, options) => http.request(url, { ...options, agent })
-}
-
-function httpsOpener(tls: TLS): Open {
-  const https: typeof HTTPS = require('node:https')
-  const agent = new https.Agent({ keepAlive: true, ...tls } as HTTPS.AgentOptions)
-  return (url, options) => https.request(url, { ...options, agent })
-}
-
-function once<T>(create: () => T): () => T {
-  let value: T | undefined
-  return () => {
-    value ??= create()
-    return value
-  }
+function createOpener(scheme: 'http' | 'https', tls: TLS): Open {
+  const { Agent, request }: typeof HTTP = require(`node:${scheme}`)
+  const agent = new Agent({ keepAlive: true, ...(scheme === 'https' && tls) })
+  return (url, options) => request(url, { ...options, agent })
 }
 
 /** The last connection error. The client's own timeout error does not include the cause. */

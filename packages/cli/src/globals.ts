@@ -65,7 +65,7 @@ export function addGlobals(program: Command): Command {
     new Option('--endpoints <urls>', 'comma-separated cluster URLs')
       .argParser((text, before: readonly string[]) => [
         ...(before === DEFAULT_ENDPOINTS ? [] : before),
-        ...text.split(',').map((item) => item.trim()),
+        ...splitList(text),
       ])
       .default(DEFAULT_ENDPOINTS, DEFAULT_ENDPOINTS.join()),
     new Option('--cluster-name <name>', 'name of the cluster, if the deployment has several'),
@@ -111,6 +111,10 @@ export function environmentFlag(command: Command): string | undefined {
   const [name, other] = new Set(globalsOf(command).env)
   if (other === undefined) return name
   throw new CommandError(`--env is both "${name}" and "${other}". Use one.`, EXIT.badArguments)
+}
+
+export function splitList(text: string): string[] {
+  return text.split(',').map((item) => item.trim())
 }
 
 function formatOption(): Option {

@@ -16,6 +16,8 @@ const MAX_TXN_BYTES = 1_000_000
 /** The number of concurrent transactions. Several hide the latency of a distant cluster. */
 const CONCURRENCY = 4
 
+type Write = Pick<ImportChange, 'key' | 'item'>
+
 export interface PlanOptions {
   /** Deletes the keys under the prefix that are not among the items. */
   readonly delete?: boolean
@@ -143,7 +145,7 @@ export function isTooLarge(error: unknown): boolean {
  * Runs batches until one fails, and waits for those that have started. A batch is halved if the
  * server's limits are lower than etcd's defaults.
  */
-async function runBatches<T extends Pick<ImportChange, 'key' | 'item'>>(
+async function runBatches<T extends Write>(
   all: readonly T[],
   concurrency: number,
   run: (batch: readonly T[]) => Promise<void>,
@@ -154,10 +156,7 @@ async function runBatches<T extends Pick<ImportChange, 'key' | 'item'>>(
       await runOrSplit(batch.slice(0, batch.length >> 1))
       await runOrSplit(batch.slice(batch.length >> 1))
     })
-  const batches = splitIntoBatches(
-    all,
-    ({ key, item }) => 2 * key.length + (item?.value.length ?? 0),
-  )
+  const batches = splitIntoBatches(all)
   // A worker that leaves its loop closes the generator, which stops the other workers.
   const workers = Array.from({ length: concurrency }, async () => {
     for (const batch of batches) await runOrSplit(batch)
@@ -167,20 +166,17 @@ async function runBatches<T extends Pick<ImportChange, 'key' | 'item'>>(
 }
 
 /** Splits items into batches that each fit in a transaction. An oversized item gets its own. */
-function* splitIntoBatches<T>(
-  items: readonly T[],
-  bytesOf: (item: T) => number,
-): Generator<readonly T[]> {
+function* splitIntoBatches<T extends Write>(writes: readonly T[]): Generator<readonly T[]> {
   let batch: T[] = []
   let bytes = 0
-  for (const item of items) {
-    const size = bytesOf(item)
+  for (const write of writes) {
+    const size = 2 * write.key.length + (write.item?.value.length ?? 0)
     if (batch.length === MAX_TXN_OPS || (batch.length > 0 && bytes + size > MAX_TXN_BYTES)) {
       yield batch
       batch = []
       bytes = 0
     }
-    batch.push(item)
+    batch.push(write)
     bytes += size
   }
   if (batch.length > 0) yield batch

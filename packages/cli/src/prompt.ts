@@ -1,5 +1,5 @@
 /** Interactive prompts. */
-import { createInterface, type Interface } from 'node:readline/promises'
+import { createInterface, type ReadLineOptions } from 'node:readline/promises'
 import { Writable } from 'node:stream'
 import { CommandError, EXIT } from './errors.ts'
 import { stdinLines } from './input.ts'
@@ -14,15 +14,9 @@ export async function promptSecret(question: string): Promise<string> {
   return secret
 }
 
-async function readHiddenLine(): Promise<string | undefined> {
+function readHiddenLine(): Promise<string | undefined> {
   const output = new Writable({ write: (_chunk, _encoding, done) => done() })
-  const lines = createInterface({ input: process.stdin, output, terminal: true })
-  const closed = whenClosed(lines)
-  try {
-    return await Promise.race([lines.question(''), closed])
-  } finally {
-    lines.close()
-  }
+  return ask('', { output, terminal: true })
 }
 
 /** All prompts share one reader, because a reader buffers input beyond the line that it returns. */
@@ -36,23 +30,19 @@ async function nextLine(): Promise<string | undefined> {
 
 /** Asks a yes/no question. Returns false if there is no terminal. */
 export async function confirm(question: string): Promise<boolean> {
-  return /^y(es)?$/i.test((await prompt(`${printable(question, true)} [y/N] `)) ?? '')
+  if (!process.stdin.isTTY) return false
+  const answer = await ask(`${printable(question, true)} [y/N] `, { output: process.stderr })
+  return /^y(es)?$/i.test(answer?.trim() ?? '')
 }
 
-/** Returns undefined if there is no terminal or the user closes the input. */
-async function prompt(question: string): Promise<string | undefined> {
-  const { stdin: input, stderr: output } = process
-  if (!input.isTTY) return undefined
-  const lines = createInterface({ input, output })
-  const closed = whenClosed(lines)
+/** Reads a line from the terminal. Returns undefined on end of input or Ctrl-C. */
+async function ask(question: string, options: Omit<ReadLineOptions, 'input'>) {
+  const lines = createInterface({ input: process.stdin, ...options })
+  // A pending `question()` does not settle in those cases.
+  const closed = new Promise<undefined>((resolve) => lines.once('close', () => resolve(undefined)))
   try {
-    return await Promise.race([lines.question(question).then((line) => line.trim()), closed])
+    return await Promise.race([lines.question(question), closed])
   } finally {
     lines.close()
   }
-}
-
-/** Resolves on end of input or Ctrl-C. A pending `question()` does not settle in those cases. */
-function whenClosed(lines: Interface): Promise<undefined> {
-  return new Promise((resolve) => lines.once('close', () => resolve(undefined)))
 }

@@ -1,7 +1,7 @@
 /** Chooses the cluster that a command connects to, and names it before the command can write. */
 import type { Command } from 'commander'
 import { isLoopback } from '../../../src/worker/http/loopback.ts'
-import { baseUrl, endpointUrls, fetchFor } from './connect.ts'
+import { baseUrl, endpointUrls, probe } from './connect.ts'
 import { CommandError, EXIT } from './errors.ts'
 import { discover, environmentFlag, globalsOf } from './globals.ts'
 import { allLogins, type Login, loginPath, readLogin } from './logins.ts'
@@ -127,9 +127,7 @@ async function useDeployment(program: Command, deployment: Deployment, isFlag: b
 async function checkName(program: Command, env: string): Promise<void> {
   const globals = globalsOf(program)
   const [url = ''] = endpointUrls(globals)
-  const signal = AbortSignal.timeout(globals.commandTimeout)
-  const response = await fetchFor(globals)(`${baseUrl(url)}/version`, { signal }).catch(() => null)
-  await response?.text()
+  const response = await probe(globals, `${baseUrl(url)}/version`)
   const name = response?.headers.get('quorate-environment')
   if (name && name !== encodeURIComponent(env)) throw conflict(program, url, `${env}, but ${name}`)
 }

@@ -2,7 +2,6 @@ import { Alarm, AlarmMember, AlarmResponse } from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { connect } from '../connect.ts'
 import { CommandError } from '../errors.ts'
-import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { headerFields } from '../output/entries.ts'
 import { toGoStruct } from '../output/json.ts'
@@ -48,8 +47,7 @@ function print(command: Command, response: AlarmResponse): void {
   reply(command, AlarmResponse, response, {
     simple: () => alarms.map((entry) => `${formatAlarm(entry)}\n`).join(''),
     rows: () => alarms.map((entry) => toGoStruct(AlarmMember, entry)),
-    fields: () => {
-      const { hex } = globalsOf(command)
+    fields: (hex) => {
       const entries = alarms.map(
         ({ memberID: id, alarm: type }) =>
           `"MemberID" : ${hex ? id.toString(16) : id}\n"AlarmType" : ${type}\n\n`,

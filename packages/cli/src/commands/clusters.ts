@@ -1,8 +1,8 @@
 import type { Cluster } from '@quorate/client/internal'
-import { type Command, Option } from 'commander'
+import type { Command } from 'commander'
 import { adminRequest, type ClusterList, clusterPath } from '../admin-api.ts'
-import { CommandError } from '../errors.ts'
-import { globalsOf } from '../globals.ts'
+import { notConfirmed } from '../errors.ts'
+import { globalsOf, splitList } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { renderTable } from '../output/table.ts'
@@ -26,19 +26,13 @@ export function register(program: Command): void {
 
 /** Adds the options that set the names, regions and jurisdiction of a new cluster's members. */
 export function initialMembersOptions(command: Command): Command {
-  const splitList = (text: string) => text.split(',').map((item) => item.trim())
   return command
-    .addOption(
-      new Option(
-        '--regions <regions>',
-        'comma-separated member regions, such as wnam,weur,apac',
-      ).argParser(splitList),
+    .option(
+      '--regions <regions>',
+      'comma-separated member regions, such as wnam,weur,apac',
+      splitList,
     )
-    .addOption(
-      new Option('--members <names>', 'comma-separated member names, such as m1,m2,m3').argParser(
-        splitList,
-      ),
-    )
+    .option('--members <names>', 'comma-separated member names, such as m1,m2,m3', splitList)
     .addOption(jurisdictionOption())
 }
 
@@ -105,11 +99,7 @@ function remove(clusters: Command): void {
     .option('-y, --yes', 'skip the confirmation prompt')
     .action(async (name: string, { yes = false }: { readonly yes?: boolean }) => {
       if (!yes && !(await confirm(`Permanently delete cluster ${name} and all its keys?`)))
-        throw new CommandError(
-          'Canceled. Nothing was deleted.',
-          undefined,
-          'Use --yes to skip the confirmation prompt.',
-        )
+        throw notConfirmed('deleted')
       const response = await adminRequest<Cluster>(globalsOf(command), clusterPath(name), {
         method: 'DELETE',
       })

@@ -45,8 +45,7 @@ export function register(program: Command): void {
       const response = await client.call(DeleteRange, request)
       const { hex } = globalsOf(command)
       reply(command, DeleteRangeResponse, response, {
-        simple: () => delLines(response, hex),
-        fields: () => delFields(response, hex),
+        ...delOutput(response, hex),
         ...(options.prevKv && {
           rows: () => response.prev_kvs.map((kv) => toGoStruct(KeyValue, kv)),
         }),
@@ -81,11 +80,10 @@ export function delRequest(
   }
 }
 
-export function delLines({ deleted, prev_kvs }: DeleteRangeResponse, hex?: boolean): Parts {
-  return [`${deleted}\n`, ...kvLines(prev_kvs, { hex })]
-}
-
-export function delFields({ header, deleted, prev_kvs }: DeleteRangeResponse, hex?: boolean) {
-  const before = prev_kvs.map((kv) => kvFields(kv, hex, 'Prev'))
-  return `${headerFields(header, hex)}"Deleted" : ${deleted}\n${before.join('')}`
+export function delOutput({ header, deleted, prev_kvs }: DeleteRangeResponse, hex?: boolean) {
+  const before = () => prev_kvs.map((kv) => kvFields(kv, hex, 'Prev')).join('')
+  return {
+    simple: (): Parts => [`${deleted}\n`, ...kvLines(prev_kvs, { hex })],
+    fields: () => `${headerFields(header, hex)}"Deleted" : ${deleted}\n${before()}`,
+  }
 }

@@ -38,7 +38,7 @@ import {
   withWorker,
 } from '../deploy/worker.ts'
 import { CommandError } from '../errors.ts'
-import { environmentFlag, type Globals, globalsOf } from '../globals.ts'
+import { environmentFlag, type Globals, globalsOf, splitList } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { readLogin, saveLogin } from '../logins.ts'
 import { show, write } from '../output/show.ts'
@@ -135,10 +135,6 @@ and all users. To also create a missing cluster or user, pass --endpoints and --
     'quorate deploy --regions weur,enam,apac --replicas wnam,oc',
     'quorate deploy --env staging --dry-run',
   )
-}
-
-function splitList(text: string): string[] {
-  return text.split(',').map((item) => item.trim())
 }
 
 function buildPlan(command: Command, options: DeployOptions): Plan {

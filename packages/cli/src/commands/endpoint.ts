@@ -1,9 +1,18 @@
 import type { QuorateError } from '@quorate/client'
-import { Alarm, HashKV, HashKVResponse, Range, Status, StatusResponse } from '@quorate/client/rpc'
+import {
+  Alarm,
+  HashKV,
+  type HashKVResponse,
+  type Input,
+  Range,
+  type Rpc,
+  Status,
+  type StatusResponse,
+} from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { replicaRegion } from '../../../../src/cluster/replicas.ts'
 import { type Endpoint, eachEndpoint } from '../endpoints.ts'
-import { CommandError, EXIT } from '../errors.ts'
+import { CommandError } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { headerFields } from '../output/entries.ts'
@@ -117,25 +126,45 @@ async function checkAlarms(client: Endpoint['client']): Promise<string | undefin
  * Calls every endpoint and prints the responses. Failures are logged as they occur, and an error is
  * thrown after all endpoints have been called.
  */
-async function callEach<T>(
-  endpoints: readonly Endpoint[],
-  what: string,
-  call: (endpoint: Endpoint) => Promise<T>,
-  print: (responses: readonly (readonly [name: string, response: T])[]) => void,
+async function showEach<Request, Response extends object>(
+  command: Command,
+  rpc: Rpc<Request, Response>,
+  request: Input<Request>,
+  layout: Layout<Response>,
 ): Promise<void> {
-  const settled = await Promise.allSettled(endpoints.map(call))
-  const responses: (readonly [string, T])[] = []
+  const endpoints = await eachEndpoint(command, command.opts<ClusterOption>().cluster)
+  const settled = await Promise.allSettled(endpoints.map(({ client }) => client.call(rpc, request)))
+  const responses: (readonly [string, Response])[] = []
   let lastError: string | undefined
   for (const [i, result] of settled.entries()) {
     const name = endpoints[i]?.name ?? ''
     if (result.status === 'fulfilled') responses.push([name, result.value])
     else {
       lastError = (result.reason as Error).message
-      warn(`Failed to get the ${what} of endpoint ${name} (${lastError})\n`)
+      warn(`Failed to get the ${layout.noun} of endpoint ${name} (${lastError})\n`)
     }
   }
-  print(responses)
-  if (lastError !== undefined) throw new CommandError(lastError, EXIT.error)
+  const rows = responses.map((each) => layout.row(...each))
+  show(command, {
+    simple: () => rows.map((row) => `${row.join(', ')}\n`).join(''),
+    json: () =>
+      responses.map(([name, response]) => ({
+        Endpoint: name,
+        [layout.jsonKey]: toGoStruct(rpc.response, response),
+      })),
+    table: () => renderTable(layout.columns, rows),
+    fields: (hex) => responses.map((each) => layout.fields(...each, hex)).join(''),
+  })
+  if (lastError !== undefined) throw new CommandError(lastError)
+}
+
+/** How one endpoint's response appears in each output format. */
+interface Layout<Response> {
+  readonly noun: string
+  readonly jsonKey: string
+  readonly columns: readonly string[]
+  readonly row: (name: string, response: Response) => string[]
+  readonly fields: (name: string, response: Response, hex?: boolean) => string
 }
 
 const STATUS_COLUMNS = [
@@ -149,29 +178,20 @@ function status(endpoint: Command): void {
     endpoint,
     'status',
     `Show the Raft status, leader and database size of each endpoint.`,
-  ).action(async ({ cluster }: ClusterOption) => {
-    const endpoints = await eachEndpoint(command, cluster)
-    await callEach(
-      endpoints,
-      'status',
-      ({ client }) => client.call(Status, {}),
-      (responses) => {
-        const { hex } = globalsOf(command)
-        const rows = responses.map(([name, response]) => statusRow(name, response))
-        show(command, {
-          simple: () => rows.map((row) => `${row.join(', ')}\n`).join(''),
-          json: () =>
-            responses.map(([name, response]) => ({
-              Endpoint: name,
-              Status: toGoStruct(StatusResponse, response),
-            })),
-          table: () => renderTable(STATUS_COLUMNS, rows),
-          fields: () =>
-            responses.map(([name, response]) => statusFields(name, response, hex)).join(''),
-        })
+  ).action(() =>
+    showEach(
+      command,
+      Status,
+      {},
+      {
+        noun: 'status',
+        jsonKey: 'Status',
+        columns: STATUS_COLUMNS,
+        row: statusRow,
+        fields: statusFields,
       },
-    )
-  })
+    ),
+  )
   example(command, 'quorate endpoint status --cluster -w table')
 }
 
@@ -206,6 +226,19 @@ function statusFields(name: string, status: StatusResponse, hex?: boolean): stri
   ].join('\n')
 }
 
+const HASH_LAYOUT: Layout<HashKVResponse> = {
+  noun: 'hash',
+  jsonKey: 'HashKV',
+  columns: ['endpoint', 'hash', 'hash revision'],
+  row: (name, { hash, hash_revision }) => [name, String(hash), String(hash_revision)],
+  fields: (name, { header, hash, hash_revision }, hex) =>
+    [
+      `${headerFields(header, hex)}"Endpoint" : ${quoted(name)}`,
+      `"Hash" : ${hash}`,
+      `"HashRevision" : ${hash_revision}\n\n`,
+    ].join('\n'),
+}
+
 function hashKV(endpoint: Command): void {
   const command = define(
     endpoint,
@@ -213,39 +246,8 @@ function hashKV(endpoint: Command): void {
     'Print a hash of the key history of each endpoint. Hashes at the same revision should match.',
   )
     .option('--rev <revision>', 'hash up to this revision (default: latest)', parseInteger)
-    .action(async ({ cluster, rev }: ClusterOption & { readonly rev?: bigint }) => {
-      const endpoints = await eachEndpoint(command, cluster)
-      await callEach(
-        endpoints,
-        'hash',
-        ({ client }) => client.call(HashKV, { revision: rev }),
-        (responses) => {
-          const rows = responses.map(([name, { hash, hash_revision }]) => [
-            name,
-            String(hash),
-            String(hash_revision),
-          ])
-          show(command, {
-            simple: () => rows.map((row) => `${row.join(', ')}\n`).join(''),
-            json: () =>
-              responses.map(([name, response]) => ({
-                Endpoint: name,
-                HashKV: toGoStruct(HashKVResponse, response),
-              })),
-            table: () => renderTable(['endpoint', 'hash', 'hash revision'], rows),
-            fields: () =>
-              responses
-                .map(([name, { header, hash, hash_revision }]) =>
-                  [
-                    `${headerFields(header, globalsOf(command).hex)}"Endpoint" : ${quoted(name)}`,
-                    `"Hash" : ${hash}`,
-                    `"HashRevision" : ${hash_revision}\n\n`,
-                  ].join('\n'),
-                )
-                .join(''),
-          })
-        },
-      )
-    })
+    .action(({ rev }: { readonly rev?: bigint }) =>
+      showEach(command, HashKV, { revision: rev }, HASH_LAYOUT),
+    )
   example(command, 'quorate endpoint hashkv --cluster --rev 1000')
 }

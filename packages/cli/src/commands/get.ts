@@ -7,7 +7,7 @@ import {
   RangeResponse,
   type SortTarget,
 } from '@quorate/client/rpc'
-import { type Command, Option } from 'commander'
+import type { Command } from 'commander'
 import { connect } from '../connect.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
@@ -80,12 +80,7 @@ export function defineGet(command: Command): Command {
       .argument('<key>', 'key, or start of the range')
       .argument('[range_end]', 'end of the range (exclusive)'),
   )
-    .addOption(
-      new Option(
-        '--consistency <l|s>',
-        'l confirms the read with a quorum, s may be stale',
-      ).default('l'),
-    )
+    .option('--consistency <l|s>', 'l confirms the read with a quorum, s may be stale', 'l')
     .option('--order <order>', 'sort order: ASCEND or DESCEND')
     .option('--sort-by <column>', 'sort by KEY, VERSION, CREATE, MODIFY or VALUE')
     .option('--limit <n>', 'return at most this many keys', parseInteger)
@@ -184,7 +179,7 @@ async function showPages(
 /** Appending this to a key gives the next possible key. */
 const ZERO = new Uint8Array(1)
 
-export function rangeResponse(response: RangeResponse, style: EntryStyle): CommandOutput {
+export function rangeResponse(response: RangeResponse, style: EntryStyle) {
   const { header, kvs, more, count } = response
   return {
     simple: () => kvLines(kvs, style),
@@ -196,5 +191,5 @@ export function rangeResponse(response: RangeResponse, style: EntryStyle): Comma
         ...kvs.map((kv) => kvFields(kv, style.hex)),
         `"More" : ${more}\n"Count" : ${count}\n`,
       ].join(''),
-  }
+  } satisfies CommandOutput
 }

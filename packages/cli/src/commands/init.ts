@@ -2,7 +2,7 @@ import { dirname, relative } from 'node:path'
 import type { Command } from 'commander'
 import { findProjectFile } from '../config/project.ts'
 import { toolFindings } from '../doctor/tools.ts'
-import { CommandError } from '../errors.ts'
+import { notConfirmed } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { nextSteps } from '../init/advice.ts'
@@ -65,12 +65,7 @@ Each --env adds that environment if it is missing. The other options then apply 
         // An update can be a lot of work, so the user learns of it before deciding.
         for (const { message, advice } of toolFindings(setup.app.dir))
           warn(`Warning: ${message}. ${advice}\n\n`)
-        if (!yes && !(await confirm('Apply these changes?')))
-          throw new CommandError(
-            'Canceled. Nothing was changed.',
-            undefined,
-            'Use --yes to skip the confirmation prompt.',
-          )
+        if (!yes && !(await confirm('Apply these changes?'))) throw notConfirmed('changed')
         applyAll(edits)
       }
       const changed = edits.map((edit) => relative('', edit.file))

@@ -54,10 +54,7 @@ function grant(lease: Command): void {
       show(command, {
         simple: () => `lease ${formatLeaseId(ID)} granted with TTL(${TTL}s)\n`,
         json: () => withHeader(header, { ID, TTL, Error: '' }),
-        fields: () => {
-          const { hex } = globalsOf(command)
-          return `${headerFields(header, hex)}${idField(ID, hex)}"TTL" : ${TTL}\n`
-        },
+        fields: (hex) => `${headerFields(header, hex)}${idField(ID, hex)}"TTL" : ${TTL}\n`,
       })
     })
   example(command, 'quorate lease grant 60')
@@ -103,8 +100,7 @@ function timeToLive(lease: Command): void {
             'granted-ttl': grantedTTL,
             keys: keys.length ? keys : null,
           }),
-        fields: () => {
-          const { hex } = globalsOf(command)
+        fields: (hex) => {
           const names = keys.map((key) => `"Key" : ${quoted(key)}\n`)
           return [
             headerFields(header, hex),
@@ -132,10 +128,8 @@ function list(lease: Command): void {
           ),
         json: () => withHeader(header, { leases: leases.map(({ ID }) => ({ id: ID })) }),
         rows: () => leases.map(({ ID }) => ({ id: ID })),
-        fields: () => {
-          const { hex } = globalsOf(command)
-          return headerFields(header, hex) + leases.map(({ ID }) => idField(ID, hex)).join('')
-        },
+        fields: (hex) =>
+          headerFields(header, hex) + leases.map(({ ID }) => idField(ID, hex)).join(''),
       })
     })
   example(command, 'quorate lease list')
@@ -159,10 +153,7 @@ function keepAlive(lease: Command): void {
         show(command, {
           simple: () => `lease ${formatLeaseId(ID)} keepalived with TTL(${TTL})\n`,
           json: () => withHeader(header, { ID, TTL }),
-          fields: () => {
-            const { hex } = globalsOf(command)
-            return `${headerFields(header, hex)}${idField(ID, hex)}"TTL" : ${TTL}\n`
-          },
+          fields: (hex) => `${headerFields(header, hex)}${idField(ID, hex)}"TTL" : ${TTL}\n`,
         })
         if (once) return
         const third = (Number(TTL) * 1000) / 3

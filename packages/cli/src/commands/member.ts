@@ -1,22 +1,17 @@
 import {
   type Member,
   MemberAdd,
-  MemberAddResponse,
   MemberList,
-  MemberListResponse,
   MemberPromote,
-  MemberPromoteResponse,
   MemberRemove,
-  MemberRemoveResponse,
   MemberUpdate,
-  MemberUpdateResponse,
   type Message,
   type ResponseHeader,
 } from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { connect, endpointUrls } from '../connect.ts'
 import { CommandError } from '../errors.ts'
-import { globalsOf } from '../globals.ts'
+import { globalsOf, splitList } from '../globals.ts'
 import { example } from '../help.ts'
 import { headerFields } from '../output/entries.ts'
 import { quoted } from '../output/fields.ts'
@@ -42,11 +37,11 @@ export function register(program: Command): void {
   update(member)
   byId(member, 'remove', 'Remove a member permanently.', async (command, ID) => {
     const response = await (await connect(command)).call(MemberRemove, { ID })
-    printChange(command, MemberRemoveResponse, response, `Member ${paddedId(ID)} removed from`)
+    printChange(command, MemberRemove.response, response, `Member ${paddedId(ID)} removed from`)
   })
   byId(member, 'promote', 'Promote a learner to a voting member.', async (command, ID) => {
     const response = await (await connect(command)).call(MemberPromote, { ID })
-    printChange(command, MemberPromoteResponse, response, `Member ${paddedId(ID)} promoted in`)
+    printChange(command, MemberPromote.response, response, `Member ${paddedId(ID)} promoted in`)
   })
 }
 
@@ -110,13 +105,12 @@ function list(member: Command): void {
       const client = await connect(command)
       const response = await client.call(MemberList, { linearizable: consistency !== 's' })
       const rows = response.members.map(rowOf)
-      reply(command, MemberListResponse, response, {
+      reply(command, MemberList.response, response, {
         simple: () => rows.map((row) => `${row.join(', ')}\n`).join(''),
-        ...jsonResponse(command, MemberListResponse, response),
+        ...jsonResponse(command, MemberList.response, response),
         table: () =>
           renderTable(['ID', 'status', 'name', 'peer addrs', 'client addrs', 'is learner'], rows),
-        fields: () => {
-          const { hex } = globalsOf(command)
+        fields: (hex) => {
           const members = response.members.map((entry) => fieldsOfMember(entry, hex))
           return headerFields(response.header, hex) + members.join('')
         },
@@ -146,7 +140,7 @@ function fieldsOfMember(member: Member, hex?: boolean): string {
  */
 function parsePeerURLs(list: string | undefined): string[] {
   if (!list) throw usageError('member peer urls not provided: use --peer-urls')
-  const urls = list.split(',').map((url) => url.trim())
+  const urls = splitList(list)
   for (const url of urls)
     if (!/^(https?:\/\/[^/]+:\d+|unixs?:\/\/.+)$/.test(url))
       throw new CommandError(
@@ -180,7 +174,7 @@ function add(member: Command): void {
       const as = response.member?.isLearner ? ' as learner' : ''
       printChange(
         command,
-        MemberAddResponse,
+        MemberAdd.response,
         response,
         `Member ${paddedId(id)} added${as} to`,
         variables,
@@ -198,7 +192,7 @@ function update(member: Command): void {
     .action(async (ID: bigint, { peerUrls }: { readonly peerUrls?: string }) => {
       const request = { ID, peerURLs: parsePeerURLs(peerUrls) }
       const response = await (await connect(command)).call(MemberUpdate, request)
-      printChange(command, MemberUpdateResponse, response, `Member ${paddedId(ID)} updated in`)
+      printChange(command, MemberUpdate.response, response, `Member ${paddedId(ID)} updated in`)
     })
   example(command, 'quorate member update 8e9e05c52164694d --peer-urls http://m1.wnam:2380')
 }

@@ -1,5 +1,4 @@
 import { closeSync, openSync, writeFileSync } from 'node:fs'
-import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Client } from '@quorate/client'
 import { HashKV, Snapshot } from '@quorate/client/rpc'
@@ -17,7 +16,7 @@ import { hasReason } from '../reason.ts'
 import { withTemporaryDir } from '../temporary.ts'
 import { type InitialMembers, initialMembersOptions } from './clusters.ts'
 import { openUpload } from './restore.ts'
-import { receiveSnapshot } from './snapshot.ts'
+import { receiveSnapshot, withDatabase } from './snapshot.ts'
 
 interface MigrateOptions extends InitialMembers {
   readonly from: string
@@ -26,9 +25,6 @@ interface MigrateOptions extends InitialMembers {
 
 /** The timeout for HashKV. Hashing ten million keys takes minutes. */
 const HASH_TIMEOUT_MS = 600_000
-/** A snapshot file ends with a SHA-256 checksum, which is not part of the database. */
-const CHECKSUM_BYTES = 32
-const SECTOR_BYTES = 512
 
 export function register(program: Command): void {
   const command = initialMembersOptions(program.command('migrate'))
@@ -67,12 +63,7 @@ async function migrate(
   const upload = openUpload(file)
   if (upload === undefined) throw new CommandError(`${from}: no such file`)
   log(`Uploading ${formatSize(upload.length)} to ${endpointUrls(globalsOf(command))[0]}`)
-  const query = new URLSearchParams({
-    ...(members && { members: members.join() }),
-    ...(regions && { regions: regions.join() }),
-    ...(jurisdiction && { jurisdiction }),
-  })
-  const restored = requestRestore(command, query, upload)
+  const restored = requestRestore(command, { members, regions, jurisdiction }, upload)
   const response = await restored.catch((error: CommandError) => {
     throw new CommandError(error.message, error.exitCode, adviceFor(error, upload.length))
   })
@@ -140,25 +131,12 @@ async function compare(
   // When etcd is asked to hash its last compacted revision, it returns the hash from before that
   // compaction.
   const isSame = sourceResponse !== undefined && sourceResponse.compact_revision === compactRevision
-  const sourceHash = isSame ? sourceResponse.hash : await hashOfFile(file)
+  const sourceHash = isSame ? sourceResponse.hash : await withDatabase(file, hashSnapshotKV)
   if (sourceHash === targetHash) return targetHash
   throw new CommandError(
     `Hash mismatch: ${sourceHash} in the source, ${targetHash} in the new cluster`,
     EXIT.error,
     'The source may have been compacted during the migration. Delete the new cluster and try again.',
-  )
-}
-
-async function hashOfFile(path: string): Promise<number> {
-  await using file = await open(path)
-  const { size } = await file.stat()
-  const read = async (offset: number, length: number): Promise<Uint8Array> => {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, offset)
-    return buffer.subarray(0, bytesRead)
-  }
-  return await hashSnapshotKV(
-    read,
-    size % SECTOR_BYTES === CHECKSUM_BYTES ? size - CHECKSUM_BYTES : size,
   )
 }
 

@@ -45,10 +45,7 @@ export function register(program: Command): void {
       const put = (lease = request.lease) => client.call(Put, { ...request, lease })
       const caller = { call: client.call.bind(client), timeout }
       const response = await (options.ttl ? putWithTTL(caller, options.ttl, {}, put) : put())
-      reply(command, PutResponse, response, {
-        simple: () => putLines(response, hex),
-        fields: () => putFields(response, hex),
-      })
+      reply(command, PutResponse, response, putOutput(response, hex))
       await settleIfRequested(client, options, response)
     })
   example(
@@ -87,10 +84,9 @@ export function putRequest(
   }
 }
 
-export function putLines({ prev_kv }: PutResponse, hex?: boolean): Parts {
-  return ['OK\n', ...kvLines(prev_kv === undefined ? [] : [prev_kv], { hex })]
-}
-
-export function putFields({ header, prev_kv }: PutResponse, hex?: boolean): string {
-  return headerFields(header, hex) + (prev_kv === undefined ? '' : kvFields(prev_kv, hex, 'Prev'))
+export function putOutput({ header, prev_kv }: PutResponse, hex?: boolean) {
+  return {
+    simple: (): Parts => ['OK\n', ...kvLines(prev_kv ? [prev_kv] : [], { hex })],
+    fields: () => headerFields(header, hex) + (prev_kv ? kvFields(prev_kv, hex, 'Prev') : ''),
+  }
 }

@@ -1,7 +1,7 @@
 /** Recovery from a permanent loss of quorum. See docs/guides/operations.md for the risks. */
 import type { Command } from 'commander'
 import { adminRequest, clusterPath } from '../admin-api.ts'
-import { CommandError } from '../errors.ts'
+import { CommandError, notConfirmed } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { fetchMemberStates, type LogEnd, type MemberState } from '../member-states.ts'
@@ -59,12 +59,7 @@ cluster still has a quorum, use "quorate member remove" instead. Prompts for con
       const chosen = logs.find((member) => member.name === name)
       const isBehind = best !== undefined && compareLogs(chosen?.last ?? null, best.last) < 0
       const question = `${isBehind ? `${best.name} has a more recent log. ` : ''}Recover from ${name} and remove all other members?`
-      if (!yes && !(await confirm(question)))
-        throw new CommandError(
-          'Canceled. Nothing was changed.',
-          undefined,
-          'Use --yes to skip the confirmation prompt.',
-        )
+      if (!yes && !(await confirm(question))) throw notConfirmed('changed')
       const globals = globalsOf(command)
       const path = `${clusterPath(globals.clusterName)}/members/${encodeURIComponent(name)}/recover`
       const body = force ? { force } : {}

@@ -2,7 +2,7 @@ import { createReadStream, statSync } from 'node:fs'
 import { pipeline, Transform } from 'node:stream'
 import type { Command } from 'commander'
 import { requestRestore, type Upload } from '../admin-api.ts'
-import { CommandError } from '../errors.ts'
+import { CommandError, notConfirmed } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { describeApiKeys } from '../output/api-keys.ts'
 import { show } from '../output/show.ts'
@@ -51,23 +51,19 @@ The backup is a local file or a key from "quorate backup --list". Name the new c
       const { members, regions, jurisdiction, bumpRevision, markCompacted, skipHashCheck } = options
       const { replace, force, yes } = options
       if (replace && !yes && !(await confirm(`Permanently replace all data with ${backup}?`)))
-        throw new CommandError(
-          'Canceled. Nothing was replaced.',
-          undefined,
-          'Use --yes to skip the confirmation prompt.',
-        )
+        throw notConfirmed('replaced')
       const upload = openUpload(backup)
-      const query = new URLSearchParams({
-        ...(upload === undefined && { from: backup }),
-        ...(members && { members: members.join() }),
-        ...(regions && { regions: regions.join() }),
-        ...(jurisdiction && { jurisdiction }),
-        ...(bumpRevision && { 'bump-revision': bumpRevision }),
-        ...(markCompacted && { 'mark-compacted': 'true' }),
-        ...(skipHashCheck && { 'skip-hash-check': 'true' }),
-        ...(replace && { replace: 'true' }),
-        ...(force && { force: 'true' }),
-      })
+      const query = {
+        from: upload === undefined && backup,
+        members,
+        regions,
+        jurisdiction,
+        'bump-revision': bumpRevision,
+        'mark-compacted': markCompacted,
+        'skip-hash-check': skipHashCheck,
+        replace,
+        force,
+      }
       const response = await requestRestore(command, query, upload)
       const { cluster, revision, api_keys: keys } = response
       const keyLine = keys

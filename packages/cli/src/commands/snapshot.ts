@@ -151,15 +151,25 @@ function status(snapshot: Command): void {
 
 async function readStatus(path: string) {
   try {
-    await using file = await open(path)
-    const { size } = await file.stat()
-    const totalSize = size % SECTOR_BYTES === CHECKSUM_BYTES ? size - CHECKSUM_BYTES : size
-    const read = async (offset: number, length: number): Promise<Uint8Array> => {
-      const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, offset)
-      return buffer.subarray(0, bytesRead)
-    }
-    return { totalSize, ...(await readSnapshotStatus(read, totalSize)) }
+    return await withDatabase(path, async (read, totalSize) => ({
+      totalSize,
+      ...(await readSnapshotStatus(read, totalSize)),
+    }))
   } catch (error) {
     throw fileError(path, error)
   }
+}
+
+/** Lets `use` read the database in a snapshot file, without its checksum. */
+export async function withDatabase<T>(
+  path: string,
+  use: (...database: Parameters<typeof readSnapshotStatus>) => Promise<T>,
+): Promise<T> {
+  await using file = await open(path)
+  const { size } = await file.stat()
+  const read = async (offset: number, length: number): Promise<Uint8Array> => {
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, offset)
+    return buffer.subarray(0, bytesRead)
+  }
+  return await use(read, size % SECTOR_BYTES === CHECKSUM_BYTES ? size - CHECKSUM_BYTES : size)
 }

@@ -1,8 +1,6 @@
 import {
   type Compare,
-  type DeleteRangeResponse,
   type Input,
-  type PutResponse,
   type RangeResponse,
   type RequestOp,
   ResponseOp,
@@ -16,15 +14,15 @@ import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { splitWords, stdinLines, unquote } from '../input.ts'
 import { messageOption } from '../message-option.ts'
-import { headerFields, kvLines } from '../output/entries.ts'
+import { headerFields } from '../output/entries.ts'
 import { toGoStruct } from '../output/json.ts'
 import { reply } from '../output/message.ts'
-import { type Parts, write } from '../output/show.ts'
+import { write } from '../output/show.ts'
 import { parseHexId } from '../ranges.ts'
 import { addSettleOption, type SettleOption, settleIfRequested } from '../settle.ts'
-import { defineDel, delFields, delLines, delRequest } from './del.ts'
+import { defineDel, delOutput, delRequest } from './del.ts'
 import { defineGet, getRequest, rangeResponse } from './get.ts'
-import { definePut, putFields, putLines, putRequest } from './put.ts'
+import { definePut, putOutput, putRequest } from './put.ts'
 
 interface TxnOptions extends SettleOption {
   readonly interactive?: boolean
@@ -58,8 +56,12 @@ lease. The operators are =, !=, > and <.`),
       const request = { compare, success, failure, quorate_message: options.message }
       const response = await client.call(Txn, request)
       const { hex } = globalsOf(command)
+      const outputs = response.responses.map((op) => outputOf(op, hex))
       reply(command, TxnResponse, response, {
-        simple: () => txnLines(response, hex),
+        simple: () => [
+          response.succeeded ? 'SUCCESS\n' : 'FAILURE\n',
+          ...outputs.flatMap(({ simple }) => ['\n', ...simple()]),
+        ],
         // etcdctl's JSON wraps each response in another object.
         json: () => {
           const { responses, ...rest } = toGoStruct(TxnResponse, response)
@@ -70,13 +72,7 @@ lease. The operators are =, !=, > and <.`),
         fields: () =>
           [
             `${headerFields(response.header, hex)}"Succeeded" : ${response.succeeded}\n`,
-            ...response.responses.map((item) =>
-              matchResponse(item, {
-                range: (range) => rangeResponse(range, { hex }).fields?.() ?? '',
-                put: (put) => putFields(put, hex),
-                del: (del) => delFields(del, hex),
-              }),
-            ),
+            ...outputs.map(({ fields }) => fields()),
           ].join(''),
       })
       await settleIfRequested(client, options, response)
@@ -159,28 +155,8 @@ export function parseRequestOp(line: string): Input<RequestOp> {
   return request
 }
 
-/** Calls the handler that matches the type of the response. */
-function matchResponse<T>(
-  { response_range, response_put, response_delete_range }: ResponseOp,
-  handlers: {
-    readonly range: (response: RangeResponse) => T
-    readonly put: (response: PutResponse) => T
-    readonly del: (response: DeleteRangeResponse) => T
-  },
-): T {
-  if (response_put !== undefined) return handlers.put(response_put)
-  if (response_delete_range !== undefined) return handlers.del(response_delete_range)
-  return handlers.range(response_range as RangeResponse)
-}
-
-function txnLines({ succeeded, responses }: TxnResponse, hex?: boolean): Parts {
-  const parts = responses.flatMap((item) => [
-    '\n',
-    ...matchResponse<Parts>(item, {
-      range: ({ kvs }) => kvLines(kvs, { hex }),
-      put: (put) => putLines(put, hex),
-      del: (del) => delLines(del, hex),
-    }),
-  ])
-  return [succeeded ? 'SUCCESS\n' : 'FAILURE\n', ...parts]
+function outputOf(op: ResponseOp, hex?: boolean) {
+  if (op.response_put) return putOutput(op.response_put, hex)
+  if (op.response_delete_range) return delOutput(op.response_delete_range, hex)
+  return rangeResponse(op.response_range as RangeResponse, { hex })
 }

@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander'
 import { AdminError, adminRequest, type ClusterList, clusterPath } from '../admin-api.ts'
-import { CommandError } from '../errors.ts'
+import { CommandError, notConfirmed } from '../errors.ts'
 import { type Globals, globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show, write } from '../output/show.ts'
@@ -85,12 +85,7 @@ reachable and runs the new release. Prompts for confirmation.`),
         )
       const pending = upgrades.filter((u): u is ClusterUpgrade => u.state === 'ready')
       const question = `Finalize ${pending.map((u) => u.cluster).join(', ')}? You cannot roll back afterward.`
-      if (pending.length > 0 && !yes && !(await confirm(question)))
-        throw new CommandError(
-          'Canceled. Nothing was changed.',
-          undefined,
-          'Use --yes to skip the confirmation prompt.',
-        )
+      if (pending.length > 0 && !yes && !(await confirm(question))) throw notConfirmed('changed')
       // The default cluster is first in the list, and is finalized last. It decides the format of
       // new clusters, and every other cluster is looked up in it.
       for (const before of pending.toReversed()) {

@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError } from 'commander'
 import { endpointUrls, resolveCredentials } from '../connect.ts'
 import { EXIT } from '../errors.ts'
-import { globalsOf } from '../globals.ts'
+import { globalsOf, splitList } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { paintFor, warn } from '../output/terminal.ts'
@@ -64,7 +64,7 @@ fails, and with code 1 if the checks could not start or were interrupted.`),
 }
 
 function parseChecks(text: string): string[] {
-  const names = text.split(',').map((name) => name.trim())
+  const names = splitList(text)
   if (names.every((name) => CHECK_NAMES.includes(name))) return names
   throw new InvalidArgumentError(`Valid checks: ${CHECK_NAMES.join(', ')}.`)
 }

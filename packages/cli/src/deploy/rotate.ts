@@ -6,7 +6,7 @@ import type { Cluster } from '@quorate/client/internal'
 import { ApiKeyList, AuthStatus, UserGet, UserList } from '@quorate/client/rpc'
 import { ROOT_LOGIN_AGE_MS } from '../../../../src/limits/auth.ts'
 import { adminRequest, clusterPath } from '../admin-api.ts'
-import { clientTo, endpointUrls, fetchFor } from '../connect.ts'
+import { clientTo, endpointUrls, probe } from '../connect.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import type { Globals } from '../globals.ts'
 import type { ListedApiKey } from '../output/api-keys.ts'
@@ -38,12 +38,7 @@ export interface ClusterResult {
 export async function checkWorker(worker: Worker, globals: Globals): Promise<void> {
   const { name } = worker
   const [url] = endpointUrls(globals)
-  const get = async (path: string) => {
-    const signal = AbortSignal.timeout(globals.commandTimeout)
-    const response = await fetchFor(globals)(`${url}${path}`, { signal }).catch(() => undefined)
-    await response?.text()
-    return response
-  }
+  const get = (path: string) => probe(globals, `${url}${path}`)
   if ((await get('/rotation'))?.status === 404)
     throw new CommandError(
       `${url} does not run this release of Quorate. No password was changed`,

@@ -2,7 +2,6 @@
 import type { Input, Message, ResponseHeader, Rpc } from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { connect } from '../connect.ts'
-import { globalsOf } from '../globals.ts'
 import { headerFields } from './entries.ts'
 import { toGoStruct } from './json.ts'
 import { type CommandOutput, show } from './show.ts'
@@ -25,7 +24,7 @@ export function reply<T extends WithHeader>(
 ): void {
   show(command, {
     json: () => toGoStruct(message, response),
-    fields: () => headerFields(response.header, globalsOf(command).hex),
+    fields: (hex) => headerFields(response.header, hex),
     ...overrides,
   })
 }

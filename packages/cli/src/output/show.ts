@@ -26,8 +26,8 @@ export interface CommandOutput {
   readonly json: () => unknown
   /** The items of a list: one line each in `-w jsonl`, and one row each in `-w table`. */
   readonly rows?: () => readonly object[]
-  /** `-w fields`. By default, it is derived from `json`. */
-  readonly fields?: () => string
+  /** `-w fields`, given the value of `--hex`. By default, it is derived from `json`. */
+  readonly fields?: (hex?: boolean) => string
   /** `-w table`. By default, it is derived from `rows`. */
   readonly table?: () => string
 }
@@ -50,7 +50,7 @@ export function write(text: Text): void {
   if (bytes.length > 0) process.stdout.write(bytes)
 }
 
-function render(output: CommandOutput, { writeOut }: Globals): Text {
+function render(output: CommandOutput, { writeOut, hex }: Globals): Text {
   const { simple, json, rows = () => [json()].flat() as object[] } = output
   switch (writeOut) {
     case 'simple':
@@ -62,7 +62,7 @@ function render(output: CommandOutput, { writeOut }: Globals): Text {
         .map((row) => `${toGoJson(row)}\n`)
         .join('')
     case 'fields':
-      return output.fields?.() ?? formatFields(json())
+      return output.fields?.(hex) ?? formatFields(json())
     case 'table':
       return output.table?.() ?? tableOfRows(rows())
   }
