@@ -19,14 +19,16 @@ async function setUp(isQuorate: boolean, address = (_own: string, other: string)
   return { own, other, outside, run }
 }
 
-test.each(['--user ann:pw', '--service-token id:secret', '--auth-jwt-token jwt', '--api-key key'])(
-  'with %s, --cluster reaches a Quorate member through the endpoint',
-  async (flag) => {
-    const { own, outside, run } = await setUp(true)
-    const { out } = await run(`endpoint status --cluster ${flag}`)
-    expect([out.split(',')[0], outside]).toEqual([`${own}/members/m1`, []])
-  },
-)
+test.each([
+  '--user ann:pw',
+  '--service-token id:secret',
+  '--auth-jwt-token jwt',
+  `--api-key qk_1_${'0'.repeat(64)}`,
+])('with %s, --cluster reaches a Quorate member through the endpoint', async (flag) => {
+  const { own, outside, run } = await setUp(true)
+  const { out } = await run(`endpoint status --cluster ${flag}`)
+  expect([out.split(',')[0], outside]).toEqual([`${own}/members/m1`, []])
+})
 
 test.each(['endpoint health --cluster', 'defrag --cluster', 'move-leader 1', 'doctor'])(
   '%s asks for the address of an etcd member',
