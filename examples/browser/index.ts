@@ -35,10 +35,7 @@ export default {
     if (origin && ORIGINS.split(',').includes(origin))
       headers.set('access-control-allow-origin', origin)
 
-    // Log the error instead of sending it, because it can name keys and values.
-    const snapshot = await publicSettings.snapshot().catch(console.error)
-    if (!snapshot) return new Response(null, { status: 503, headers })
-
+    const snapshot = await publicSettings.snapshot()
     const body = JSON.stringify(snapshot.value)
     const etag = await etagOf(body)
     headers.set('etag', etag)

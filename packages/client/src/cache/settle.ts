@@ -142,8 +142,8 @@ function toSettleError(cause: QuorateError, revision: bigint, write?: Write): Se
 }
 
 function explain({ code, reason, message }: QuorateError): string {
-  // etcd and older versions of Quorate respond to an unknown path without a reason.
+  // etcd responds to an unknown path without a reason.
   const isUnsupported = code === 'UNIMPLEMENTED' || (code === 'NOT_FOUND' && reason === undefined)
-  if (isUnsupported) return 'the server does not support settling, which requires Quorate 0.2'
+  if (isUnsupported) return 'the server does not support settling'
   return message.replace(/^quorate: /, '')
 }

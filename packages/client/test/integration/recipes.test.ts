@@ -380,7 +380,8 @@ describe('browser', () => {
     expect((await call('browser', '/settings/apiKey')).status).toBe(404)
     expect((await call('browser', '/settings', { method: 'PUT' })).status).toBe(405)
     const denied = await get({}, 'browser-denied')
-    expect([denied.status, await denied.text()]).toEqual([503, ''])
+    expect(await denied.json()).toEqual({ banner: '', checkout: false })
+    expect(denied.headers.get('cache-control')).toBe('no-cache')
   })
 
   test('only a page on a listed origin can read them', async () => {
