@@ -277,6 +277,18 @@ test.each(['{}', 'null', '{"header":{"title":"Sign in"}}'])(
   },
 )
 
+test('reports an error page even if the deadline ends the last retry', async () => {
+  const pages = [new Response('Not here', { status: 404 })]
+  // The first response arrives so late that the retry cannot finish.
+  const fetch = async () => {
+    await new Promise((resolve) => setTimeout(resolve, 25))
+    return pages.shift() ?? new Promise<never>(() => {})
+  }
+  const error = connect({ url: 'http://etcd.test', timeout: 90, fetch }).get('a').catch(String)
+  await vi.advanceTimersByTimeAsync(100)
+  expect(await error).toBe('QuorateError: unexpected HTTP 404 response: Not here')
+})
+
 test('the next call retries a token provider that threw', async () => {
   const token = vi
     .fn(() => 'good')

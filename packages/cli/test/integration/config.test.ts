@@ -130,7 +130,8 @@ test('a list that is invalid or malformed does not become a string', async () =>
 test("a proxy's error page does not count as a missing schema", async () => {
   const { run, hooks } = await setUp()
   hooks.schemaError = '<h1>Not Found</h1>'
-  expect(await run('config', 'get', 'shop/')).toMatchObject(failure('unexpected HTTP 404'))
+  const result = await run('config', 'get', 'shop/', '--command-timeout', '10s')
+  expect(result).toMatchObject(failure('unexpected HTTP 404'))
 })
 
 test('a key that readers ignore is not a field', async () => {

@@ -198,6 +198,7 @@ export class Caller {
     const age = stopwatch()
     /** The first error that left the outcome of a write unknown. */
     let unknownOutcome: QuorateError | undefined
+    let previous: QuorateError | undefined
     let firstSentAt: number | undefined
     for (let failures = 1; ; failures++) {
       const transport = this.#transport
@@ -250,8 +251,11 @@ export class Caller {
         ) {
           if (unknownOutcome || error.reason === 'writeResponseTooLarge')
             this.#recordWrite(request as object, true)
-          throw finalError(error, unknownOutcome)
+          // If the deadline cuts the last retry short, that must not hide a wrong URL.
+          const page = previous?.reason === 'unexpectedResponse' ? previous : error
+          throw finalError(error.code === 'DEADLINE_EXCEEDED' ? page : error, unknownOutcome)
         }
+        previous = error
       } finally {
         cancelSlowTimer()
         deadline.release()
