@@ -17,9 +17,6 @@ declare const TEST_CLUSTER_FORMAT: number | undefined
 export const CLUSTER_FORMAT = typeof TEST_CLUSTER_FORMAT === 'number' ? TEST_CLUSTER_FORMAT : 7
 export const QUORATE_VERSION = '0.3.0'
 
-/** The first cluster format in which an inverted range needs permission only for its start. */
-export const INVERTED_RANGE_FORMAT = 7
-
 /** The first release that supports each cluster format, and so the limit for a rollback. */
 export const FIRST_RELEASE_BY_FORMAT: ReadonlyMap<number, string> = new Map([
   [6, '0.3.0'],

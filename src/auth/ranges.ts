@@ -4,7 +4,6 @@
  */
 
 import { compareBytes, equalBytes, successor } from '../base/bytes.ts'
-import { INVERTED_RANGE_FORMAT } from '../version.ts'
 import { type Interval, IntervalTree } from './tree.ts'
 import { type Permission, PermissionType } from './types.ts'
 
@@ -78,15 +77,11 @@ export function mergePermissions(permissions: readonly Permission[]): MergedPerm
   return { read: mergeType(PermissionType.Read), write: mergeType(PermissionType.Write) }
 }
 
-/** Reports whether a single interval contains the whole range, or the start of an empty one. */
-export function contains(
-  intervals: Intervals,
-  key: Uint8Array,
-  rangeEnd: Uint8Array,
-  format = INVERTED_RANGE_FORMAT,
-): boolean {
+/** Reports whether a single interval contains the whole range. */
+export function contains(intervals: Intervals, key: Uint8Array, rangeEnd: Uint8Array): boolean {
   const end = intervalEnd(key, rangeEnd)
-  if (format < INVERTED_RANGE_FORMAT && end !== null && compareBytes(end, key) < 0) {
+  if (end !== null && compareBytes(end, key) < 0) {
+    // The range is inverted. In etcd, the result then depends on the shape of the interval tree.
     intervals.tree ??= new IntervalTree(intervals.granted)
     return intervals.tree.matchesInverted(key, end)
   }

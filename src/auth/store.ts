@@ -119,13 +119,12 @@ export class Auth {
     return listRoles(this.#sql)
   }
 
-  /** Checks that the principal may read or write a range. Apply passes its entry's `format`. */
+  /** Checks that the principal may read or write every key in a range. */
   checkRange(
     principal: Principal,
     key: Uint8Array,
     rangeEnd: Uint8Array,
     type: 'read' | 'write',
-    format?: number,
   ): AuthResult {
     if (!this.enabled) return AuthResult.Ok
     if (principal.revision === 0) return AuthResult.UserEmpty
@@ -133,7 +132,7 @@ export class Auth {
     const cachedUser = this.#find(principal.user)
     if (cachedUser === null) return AuthResult.PermissionDenied
     if (cachedUser.user.roles.includes(ROOT)) return AuthResult.Ok
-    return contains(this.#permissionsOf(cachedUser)[type], key, rangeEnd, format)
+    return contains(this.#permissionsOf(cachedUser)[type], key, rangeEnd)
       ? AuthResult.Ok
       : AuthResult.PermissionDenied
   }

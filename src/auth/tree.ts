@@ -2,8 +2,6 @@
  * A red-black tree (Cormen et al., chapter 13) that has the same shape as etcd's interval tree
  * (pkg/adt). Intervals are ordered by begin, then by end. The shape matters because etcd's search
  * for an inverted range can skip subtrees that contain a match.
- *
- * Only log entries from before INVERTED_RANGE_FORMAT use it, so that all versions apply them alike.
  */
 import { compareBytes } from '../base/bytes.ts'
 

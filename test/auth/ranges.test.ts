@@ -120,18 +120,16 @@ describe('merged permissions', () => {
       true,
     ],
   ] as const)(
-    '%j: the inverted range from %i to %i is %s in format 6, and permitted in format 7',
+    "%j: the empty range from %i to %i is %s, as in etcd's interval tree",
     (ranges, from, to, want) => {
       const permissions = ranges.map(([a, b]) => ({
         type: 0,
         key: Uint8Array.of(a),
         rangeEnd: Uint8Array.of(b),
       }))
-      const { read } = mergePermissions(permissions)
-      const inFormats = (start: number) =>
-        [6, 7].map((format) => contains(read, Uint8Array.of(start), Uint8Array.of(to), format))
-      expect(inFormats(from)).toEqual([want, true])
-      expect(inFormats(9)).toEqual([false, false])
+      expect(
+        contains(mergePermissions(permissions).read, Uint8Array.of(from), Uint8Array.of(to)),
+      ).toBe(want)
     },
   )
 })

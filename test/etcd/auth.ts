@@ -40,13 +40,6 @@ const end = (): string =>
   )()
 const lease = (): string => String(pick(0, 0, 0, 7, 8))
 
-/** Returns a key or a range. It is never inverted: see `compareInvertedRanges`. */
-function keys(rangePercent: number): Json {
-  const [from, to] = [key(), chance(rangePercent) ? end() : '']
-  const isInverted = atob(to) > '\0' && atob(to) < atob(from)
-  return isInverted ? { key: to, range_end: from } : { key: from, range_end: to }
-}
-
 const put = (): Json => ({
   key: key(),
   value: bytes(97 + int(26)),
@@ -54,19 +47,22 @@ const put = (): Json => ({
   ...maybe(30, () => ({ prev_kv: true })),
 })
 const range = (): Json => ({
-  ...keys(60),
+  key: key(),
+  ...maybe(60, () => ({ range_end: end() })),
   ...maybe(20, () => ({ serializable: true })),
   ...maybe(20, () => ({ count_only: true })),
 })
 const del = (): Json => ({
-  ...keys(40),
+  key: key(),
+  ...maybe(40, () => ({ range_end: end() })),
   ...maybe(40, () => ({ prev_kv: true })),
 })
 const compare = (): Json => ({
-  ...keys(20),
+  key: key(),
   target: 'VERSION',
   result: pick('EQUAL', 'GREATER', 'LESS', 'NOT_EQUAL'),
   version: String(int(3)),
+  ...maybe(20, () => ({ range_end: end() })),
 })
 const several = (max: number, create: () => Json): Json[] =>
   Array.from({ length: int(max + 1) }, create)
@@ -206,22 +202,7 @@ async function limitPermissions(role: string): Promise<void> {
   await compareCall('/v3/auth/user/grant', { user: pick(...USERS), role }, 'root')
 }
 
-/** The user has one permission. With more, etcd denies some that Quorate permits, as documented. */
-async function compareInvertedRanges(): Promise<void> {
-  const name = 'inverted'
-  const perm = { permType: 'READWRITE', key: btoa('c'), range_end: btoa('e') }
-  await compareCall('/v3/auth/user/add', { name, password: 'pw0' }, 'root')
-  await compareCall('/v3/auth/role/add', { name }, 'root')
-  await compareCall('/v3/auth/role/grant', { name, perm }, 'root')
-  await compareCall('/v3/auth/user/grant', { user: name, role: name }, 'root')
-  await authenticate(name, 'pw0')
-  for (const path of ['/v3/kv/range', '/v3/kv/deleterange'])
-    for (const [from = '', to = ''] of ['ba', 'ca', 'da', 'dc', 'ea', 'ed', 'fe'])
-      await compareCall(path, { key: btoa(from), range_end: btoa(to) }, name)
-}
-
 await setUp()
-await compareInvertedRanges()
 for (let i = 1; i <= Number(values.steps); i++) {
   const kind = int(100)
   if (kind < 70) await compareCall(...randomCall(), chance(3) ? null : pick(...USERS))

@@ -536,7 +536,7 @@ export const BUGS: readonly Bug[] = [
         file: 'member/apply/applier.ts',
         find: `const permission = isStateRequest(request)
         ? AuthResult.Ok
-        : permitsRequest(this.#store, principal, request, logged.format)`,
+        : permitsRequest(this.#store, principal, request)`,
         replace: 'const permission = AuthResult.Ok',
       },
     ],
@@ -564,7 +564,7 @@ export const BUGS: readonly Bug[] = [
         file: 'member/apply/applier.ts',
         find: `const permission = isStateRequest(request)
         ? AuthResult.Ok
-        : permitsRequest(this.#store, principal, request, logged.format)`,
+        : permitsRequest(this.#store, principal, request)`,
         replace: 'const permission = AuthResult.Ok',
       },
     ],

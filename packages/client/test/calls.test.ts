@@ -281,8 +281,8 @@ test('reports an error page even if the deadline ends the last retry', async () 
   const pages = [new Response('Not here', { status: 404 })]
   // The first response arrives so late that the retry cannot finish.
   const fetch = async () => {
-    await new Promise((resolve) => setTimeout(resolve, 25))
-    return pages.shift() ?? new Promise<never>(() => {})
+    await delay(25)
+    return pages.shift() ?? silence()
   }
   const error = connect({ url: 'http://etcd.test', timeout: 90, fetch }).get('a').catch(String)
   await vi.advanceTimersByTimeAsync(100)

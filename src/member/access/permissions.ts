@@ -31,7 +31,6 @@ export function permitsRequest(
   store: Store,
   principal: Principal,
   request: WriteRequest,
-  format?: number,
 ): AuthResult {
   const { auth } = store
   if (!auth.enabled) return AuthResult.Ok
@@ -39,7 +38,7 @@ export function permitsRequest(
   const footprint = footprintOf(request)
   for (const type of ['write', 'read'] as const)
     for (const { key, rangeEnd = EMPTY } of footprint[type]) {
-      const result = auth.checkRange(principal, key, rangeEnd, type, format)
+      const result = auth.checkRange(principal, key, rangeEnd, type)
       if (result !== AuthResult.Ok) return result
     }
   for (const id of footprint.leases) {

@@ -248,7 +248,7 @@ export class Applier {
       batch.skip(index, null)
       const permission = isStateRequest(request)
         ? AuthResult.Ok
-        : permitsRequest(this.#store, principal, request, logged.format)
+        : permitsRequest(this.#store, principal, request)
       return { kind: 'duplicate', index, id, request, recent, permission }
     }
     if (!isContinuation && since > 0 && !this.#store.canDeduplicate(since)) {
@@ -277,7 +277,7 @@ export class Applier {
     }
     const permission = isContinuation
       ? AuthResult.Ok
-      : permitsRequest(this.#store, principal, request, logged.format)
+      : permitsRequest(this.#store, principal, request)
     const plan = current?.plan ?? rollouts.plan(request, logged.stamp?.user ?? '')
     const outcome = this.#write(batch, index, logged, plan, permission)
     return outcome && { kind: 'write', index, id, request, user: principal.user, outcome }

@@ -129,8 +129,6 @@ export interface RetryInfo {
 }
 
 export interface LoggedRequest {
-  /** The cluster's format when the entry was proposed. */
-  readonly format: number
   readonly id: RequestId
   readonly principal: Principal
   readonly request: EntryRequest
@@ -214,7 +212,6 @@ export function decodeEntry(data: Uint8Array, format: number): LoggedRequest {
   const wire = quorate.member.LogEntry.decode(data)
   invariant(wire.version <= format, "an entry's format must not exceed the cluster's")
   return {
-    format: wire.version,
     id: requestIdOf(wire.requestId),
     principal:
       wire.user === ''

@@ -59,16 +59,6 @@ const FIRST = { retry: false, since: logIndex(0) }
 const lastIndex = (cluster: Cluster): number =>
   Math.max(...cluster.members.map((n) => n.inspection?.lastIndex ?? 0))
 
-it.each([
-  [6, `${Code.PermissionDenied} ${DENIED}`],
-  [7, 'ok'],
-])('in format %i, a delete of an inverted range gives "%s"', (maxFormat, outcome) => {
-  const { cluster, root, ann } = createAuthCluster(Cluster.alwaysAwake(5, () => ({ maxFormat })))
-  const { m1 } = cluster
-  m1.as(root).call(grantPermission('x', 'z'))
-  expect(callOutcome(() => m1.as(ann).call(requests.del('y', { rangeEnd: 'a' })))).toBe(outcome)
-})
-
 describe('a token', () => {
   it('is valid on every member, including one that has not applied the login yet', () => {
     const { cluster } = createAuthCluster()
