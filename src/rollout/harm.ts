@@ -63,7 +63,7 @@ const RULES: Readonly<
   Record<Exclude<keyof Outcomes, 'requests' | 'slowness'> | 'unfinished', Rule>
 > = {
   errors: { signal: 'errors', effects: [0.001, 0.02], describe: share('failed') },
-  // Some users always get these, such as those who are logged out, so groups differ more by chance.
+  // Some users always get these, such as those who are logged out, so groups vary more.
   clientErrors: { signal: '4xx', effects: [0.02, 0.4], describe: share('got a 4xx status') },
   redirects: { signal: 'redirects', effects: [0.02, 0.4], describe: share('were redirected') },
   unfinished: { signal: 'traffic', effects: [0.01, 0.2], describe: share('did not finish') },

@@ -31,7 +31,7 @@ export function startPolling(
   }
 }
 
-/** Polls `read`, starting anew when `inputs` change. Returns its latest result, and any error. */
+/** Polls `read`, and restarts when `inputs` change. Returns its latest result, and any error. */
 export function usePolled<T>(read: () => Promise<T>, ms: number, inputs: readonly unknown[]) {
   const [found, setFound] = useState<T | null>(null)
   const [error, setError] = useState<string | null>(null)
