@@ -124,20 +124,25 @@ test('a watch that gets no response over a binding tries twice, and fails at the
 test.each([
   ['never opens', 1000, () => {}],
   ['cannot be created', 0, () => JSON.parse('')],
-])('a watch uses a POST if its WebSocket %s', async (_, ms, onCreate) => {
+])('a watch uses one POST if its WebSocket %s', async (_, ms, onCreate) => {
   const WebSocket = class extends EventTarget {
     created = onCreate()
-    close() {}
+    close = vi.fn().mockImplementationOnce(() => this.dispatchEvent(new Event('close')))
   } as never
-  using q = connect({
-    ...VIA_POST,
-    timeout: 3000,
-    WebSocket,
-    fetch: async () => new Response(CREATED),
-  })
+  const fetch = vi.fn(async () => new Response(CREATED))
+  using q = connect({ ...VIA_POST, timeout: 3000, WebSocket, fetch })
   const startedAt = q.watch('a').then(now)
-  await advanceTo(6000)
-  expect(await startedAt).toBe(ms)
+  await advanceTo(ms + 1)
+  expect([await startedAt, fetch.mock.calls.length]).toEqual([ms, 1])
+})
+
+test('a watch does not take a second confirmation for progress', async () => {
+  const streams = [[CREATED, CREATED.replace('1', '3')], [CREATED]]
+  const fetch = async () => new Response(streams.shift()?.concat(putAt(2), putAt(3)).join('\n'))
+  using q = connect({ ...VIA_POST, fetch })
+  const revisions = collectRevisions(q.watch('a'))
+  await advanceTo(1000)
+  expect(revisions).toEqual([2n, 3n])
 })
 
 test('a watch outlasts a long outage, but throws if every new token is rejected', async () => {

@@ -155,8 +155,9 @@ async function* follow(
         const message = await buffer.next(signal)
         const revision = revisionOf(message)
         if (message.canceled) throw watchCancelError(message)
+        // Only the first message confirms the watch. Its revision is not a report of progress.
+        if (message.created === isCreated) throw foreignResponseError(200)
         if (!isCreated) {
-          if (!message.created) throw foreignResponseError(200)
           cancelTimeout()
           const { cluster_id: id } = message.header as ResponseHeader
           if (id !== cluster) {

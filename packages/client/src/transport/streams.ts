@@ -103,8 +103,9 @@ function openSocket(options: ChannelOptions): Channel {
       onEnd(unavailable(error))
     } else if (fallback === undefined) {
       watchdog.stop()
-      socket.close()
       fallback = openPost(options)
+      // This comes last, because Node.js calls the listeners before `close` returns.
+      socket.close()
     }
   }
   const ping = (): void => {
