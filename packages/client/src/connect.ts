@@ -81,7 +81,7 @@ const CLIENT = {
   heartbeat: is('milliseconds > 0', (value) => typeof value === 'number' && value > 0),
 }
 /** Also accepts a plain path, which a web page can use to call its own origin. */
-const ENDPOINT = matching('an http(s) URL without credentials', /^(https?:\/\/[^/@]+(\/|$)|\/)/i)
+const ENDPOINT = matching('an http(s) URL without credentials', /^(https?:\/\/[^/@][^@]*$|\/)/i)
 const CONNECT_OPTIONS = object(
   {
     url: ENDPOINT,

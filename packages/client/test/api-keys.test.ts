@@ -66,6 +66,7 @@ test('rejects a token of several lines without printing it', () => {
 test.each([
   [{ url: 'https://root:secret@quorate.test' }, /without credentials, got a credential$/],
   [{ urls: [url, 'https://secret@quorate.test/'] }, /without credentials, got a credential$/],
+  [{ url: 'https://root:se/cret@quorate.test' }, /without credentials, got a credential$/],
   [{ url: apiKey }, /, got a credential$/],
   [apiKey, /, got a credential$/],
   [{ url, username: 'root', password: 123456 }, /password must be a string$/],

@@ -289,6 +289,18 @@ test('reports an error page even if the deadline ends the last retry', async () 
   expect(await error).toBe('QuorateError: unexpected HTTP 404 response: Not here')
 })
 
+test("an error page does not hide the cluster's own timeout", async () => {
+  const headers = { 'quorate-reason': 'writeTooOld' }
+  const responses = [
+    new Response('Not here', { status: 404 }),
+    Response.json({ code: 4, message: 'quorate: too old' }, { status: 504, headers }),
+  ]
+  const fetch = async () => responses.shift() as Response
+  const error = connect({ url: 'http://etcd.test', fetch }).get('a').catch(String)
+  await vi.advanceTimersByTimeAsync(100)
+  expect(await error).toBe('QuorateError: quorate: too old')
+})
+
 test('the next call retries a token provider that threw', async () => {
   const token = vi
     .fn(() => 'good')

@@ -27,7 +27,7 @@ export function invalid(message: string): never {
 }
 
 /** Matches an API key, or a URL with a user. */
-const CREDENTIAL = /qk_\d+_|:\/\/[^/]*@/
+const CREDENTIAL = /qk_\d+_|:\/\/.*@/
 
 /** Describes a value for an error message, without credentials or the contents of objects. */
 function show(value: unknown): string {

@@ -253,7 +253,7 @@ export class Caller {
             this.#recordWrite(request as object, true)
           // If the deadline cuts the last retry short, that must not hide a wrong URL.
           const page = previous?.reason === 'unexpectedResponse' ? previous : error
-          throw finalError(error.code === 'DEADLINE_EXCEEDED' ? page : error, unknownOutcome)
+          throw finalError(isAborted && !signal?.aborted ? page : error, unknownOutcome)
         }
         previous = error
       } finally {
