@@ -335,6 +335,17 @@ describe('an old job', () => {
     expect(await job()).toMatchObject(result(1, 'shop/a was set to 1'))
   })
 
+  test('does not restart a rollout that was aborted, unless told to', async () => {
+    const { push, end, state } = await setUp()
+    const job = (flags = '') => push({ a: 2, b: 1 }, `--rollout --detach${flags}`)
+    await job()
+    await end(false)
+    expect(await job()).toMatchObject(result(1, 'whose rollout was aborted'))
+    expect(await state()).toBe('ABORTED a=1 b=1')
+    await job(' --overwrite a')
+    expect(await state()).toBe('RUNNING a=1 b=1')
+  })
+
   test('does not store an aborted value after a compaction', async () => {
     const { q, run, push, start, end } = await setUp()
     await push({ a: 2, b: 1 }, '--rollout --detach')

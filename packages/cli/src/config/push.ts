@@ -69,7 +69,7 @@ export async function push(
   const conflicts = found.conflicts.filter((name) => changes.has(name))
   if (dryRun) showChanges(command, config, changes, { conflicts })
   await rejectConflicts(client, config, conflicts)
-  if (!rollout) await rejectAborted(client, found, plan, options)
+  await rejectAborted(client, found, plan, options)
   // An abort cannot be undone if the write then fails.
   if (dryRun || toAbort) await rehearse(command, client, found, plan)
   if (running && !toAbort) warn(`This push leaves the fields of ${nameOf(running)} to it.\n`)

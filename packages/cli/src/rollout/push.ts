@@ -54,7 +54,7 @@ export function planTrial(
   )
 }
 
-/** Throws if a push would store the value of a rollout that is aborted, or is about to be. */
+/** Throws if a push would serve the value of a rollout that is aborted, or is about to be. */
 export async function rejectAborted(
   client: Client,
   {
@@ -63,7 +63,7 @@ export async function rejectAborted(
     record,
   }: { config: StoredConfig; status: GetRolloutResponse; record: PushRecord },
   { changes, toAbort }: TrialPlan,
-  { overwrite = [] }: TrialOptions,
+  { overwrite = [], rollout }: TrialOptions,
 ): Promise<void> {
   const [{ prefix, fields }, { rollout: latest }] = [config, status]
   if (!latest) return
@@ -83,7 +83,7 @@ export async function rejectAborted(
     const triedAt = record.triedAt(name, json)
     if (!last && triedAt && (ifRunning(latest) || latest.revision > triedAt))
       problems.set(name, `${prefix}${name}: a push tried to roll it out, and it was not promoted`)
-    if (last === undefined || last.state === 'PROMOTED') continue
+    if (last === undefined || last.state === 'PROMOTED' || (rollout && last === running)) continue
     if (last === running) problems.set(name, `${prefix}${name}: its rollout has not finished`)
     else if (last.revision >= since) problems.set(name, `${prefix}${name}: ${last.reason}`)
   }
@@ -96,7 +96,7 @@ export async function rejectAborted(
       [...problems.values()].map((line) => printable(line)),
     ),
     EXIT.error,
-    `Change them in the file, or try again with --rollout. To give them to everyone at once, add: ${flags.join(' ')}`,
+    `Change them in the file. To ${rollout ? 'try them again' : 'give them to everyone at once'}, add: ${flags.join(' ')}`,
   )
 }
 
