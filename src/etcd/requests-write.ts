@@ -31,8 +31,8 @@ export function encodeTxnRequest(txn: TxnRequest): Uint8Array {
   return encode('TxnRequest', toTxn(txn))
 }
 
-export function encodeLeaseGrantRequest({ id, ttl }: LeaseGrantRequest): Uint8Array {
-  return encode('LeaseGrantRequest', { ID: id, TTL: ttl })
+export function encodeLeaseGrantRequest({ id, ttl, fixed = false }: LeaseGrantRequest): Uint8Array {
+  return encode('LeaseGrantRequest', { ID: id, TTL: ttl, quorateFixed: fixed })
 }
 
 export function encodeLeaseRevokeRequest({ id }: LeaseRevokeRequest): Uint8Array {

@@ -275,8 +275,9 @@ export function decodeCompaction(message: Uint8Array): CompactionRequest {
 
 /** Decodes a grant without validating its TTL. An ID of 0 lets the server choose the ID. */
 export function decodeLeaseGrant(message: Uint8Array): LeaseGrantRequest {
-  const { ID, TTL } = decode('LeaseGrantRequest', message)
-  return { kind: 'leaseGrant', id: leaseId(ID), ttl: clamp(TTL) }
+  const { ID, TTL, quorateFixed } = decode('LeaseGrantRequest', message)
+  const request = { kind: 'leaseGrant', id: leaseId(ID), ttl: clamp(TTL) } as const
+  return quorateFixed ? { ...request, fixed: true } : request
 }
 
 export function decodeLeaseRevoke(message: Uint8Array): LeaseRevokeRequest {

@@ -24,6 +24,18 @@ export const LEASE_TABLES = [
     id BLOB PRIMARY KEY, ttl INTEGER NOT NULL, idx INTEGER NOT NULL, due INTEGER NOT NULL DEFAULT 0) WITHOUT ROWID`,
 ]
 
+/**
+ * Added to the stored due time of a fixed lease. This marks the lease and gives fixed leases their
+ * own range of the index, without a second index to build and write.
+ */
+const FIXED_OFFSET = -(2 ** 52)
+/** The stored due times of fixed leases are below this value, and all others are above it. */
+const FIXED_END = FIXED_OFFSET / 2
+
+function storedDue(due: number, fixed: boolean): number {
+  return fixed ? Math.ceil(due) + FIXED_OFFSET : due
+}
+
 export interface Lease {
   readonly id: LeaseId
   /** The granted TTL, in seconds. */
@@ -33,8 +45,10 @@ export interface Lease {
 /** A lease with the log index of its grant and its earliest expiry time. */
 export interface GrantedLease extends Lease {
   readonly index: LogIndex
-  /** In milliseconds since the epoch. */
+  /** In milliseconds since the epoch. For a fixed lease, this is its wall-clock deadline. */
   readonly due: number
+  /** Whether the lease ends at `due`, regardless of keepalives and leader changes. */
+  readonly fixed: boolean
 }
 
 /** A position in (due, id) order. */
@@ -44,10 +58,8 @@ export interface DueCursor {
 }
 
 export function findLease(sql: Sql, id: LeaseId): GrantedLease | null {
-  const row = firstRow(sql.query('SELECT ttl, idx, due FROM lease WHERE id = +?', leaseBytes(id)))
-  return row === null
-    ? null
-    : { id, ttl: Number(row[0]), index: logIndex(Number(row[1])), due: Number(row[2]) }
+  const query = 'SELECT id, ttl, idx, due FROM lease WHERE id = +?'
+  return parseLeaseRows(sql.query(query, leaseBytes(id)))[0] ?? null
 }
 
 /** Returns up to `limit` leases after `after`, ordered by stored ID. */
@@ -78,11 +90,14 @@ export function listGranted(
 function parseLeaseRows(rows: Iterable<SqlValue[]>): GrantedLease[] {
   const found: GrantedLease[] = []
   for (const row of rows) {
+    const due = Number(row[3])
+    const fixed = due < FIXED_END
     found.push({
       id: leaseIdFromBytes(blob(row[0])),
       ttl: Number(row[1]),
       index: logIndex(Number(row[2])),
-      due: Number(row[3]),
+      due: fixed ? due - FIXED_OFFSET : due,
+      fixed,
     })
   }
   return found
@@ -164,13 +179,13 @@ export function listKeys(
 }
 
 export function insertLease(sql: Sql, lease: GrantedLease): void {
-  const { id, ttl, index, due } = lease
+  const { id, ttl, index, due, fixed } = lease
   sql.run(
     'INSERT INTO lease(id, ttl, idx, due) VALUES (?, ?, ?, ?)',
     leaseBytes(id),
     ttl,
     index,
-    due,
+    storedDue(due, fixed),
   )
 }
 
@@ -198,13 +213,13 @@ export function detachAll(sql: Sql, id: LeaseId, after: Uint8Array | null, end: 
 
 /** Stages a lease from an incoming snapshot. It stays invisible until the snapshot is installed. */
 export function stageLease(sql: Sql, lease: GrantedLease): void {
-  const { id, ttl, index, due } = lease
+  const { id, ttl, index, due, fixed } = lease
   sql.run(
     'INSERT OR REPLACE INTO lease_stage(id, ttl, idx, due) VALUES (?, ?, ?, ?)',
     leaseBytes(id),
     ttl,
     index,
-    due,
+    storedDue(due, fixed),
   )
 }
 

@@ -149,8 +149,8 @@ export class Leases {
     const done = outcome.error === null
     if (request.kind === 'leaseGrant' && done) {
       counters.leasesGranted++
-      const { id, ttl, time = 0 } = request
-      this.#role.onGranted({ id, ttl, due: time + ttl * 1000, index })
+      const { id, ttl, time = 0, fixed = false } = request
+      this.#role.onGranted({ id, ttl, due: time + ttl * 1000, index, fixed })
     } else if (request.kind === 'leaseRevoke') {
       const revoke = { ...request, request: requestId }
       if (done) {

@@ -60,6 +60,7 @@ export interface AppliedGrant {
   readonly ttl: number
   /** When the lease expires according to the proposer's clock, in milliseconds since the epoch. */
   readonly due: number
+  readonly fixed: boolean
   readonly index: LogIndex
 }
 

@@ -137,9 +137,11 @@ export interface LeaseGrantRequest {
   readonly ttl: number
   /**
    * When the lease was requested, in milliseconds since the epoch according to the proposer's
-   * clock. This is only a hint for scheduling the first expiry check.
+   * clock. A fixed lease's TTL counts from then. For others, it schedules the first expiry check.
    */
   readonly time?: number
+  /** Whether the lease ends at a deadline that nothing extends. */
+  readonly fixed?: boolean
 }
 
 export interface LeaseRevokeRequest {

@@ -295,6 +295,7 @@ export class Exporter implements Export, ExportHold {
         ttl: lease.ttl,
         index: lease.index,
         due: lease.due,
+        ...(lease.fixed && { fixed: true }),
       })
       chunk.rows--
       chunk.bytes -= LEASE_BYTES

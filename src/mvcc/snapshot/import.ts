@@ -154,7 +154,8 @@ export function importChunk(store: StoreState, data: Uint8Array): boolean {
   for (const lease of chunk.leases) {
     const index = logIndex(toNumber(lease.index))
     const id = leaseIdFromBytes(lease.id ?? EMPTY)
-    stageLease(store.sql, { id, ttl: toNumber(lease.ttl), index, due: toNumber(lease.due) })
+    const fixed = lease.fixed ?? false
+    stageLease(store.sql, { id, ttl: toNumber(lease.ttl), index, due: toNumber(lease.due), fixed })
   }
   for (const { kind, key, data } of chunk.auth)
     stageAuth(store.sql, { kind: kind ?? 0, key: key ?? EMPTY, data: data ?? EMPTY })

@@ -494,6 +494,7 @@ class ApplyBatch implements Batch {
       ttl: request.ttl,
       index,
       due: (request.time ?? 0) + request.ttl * 1000,
+      fixed: request.fixed ?? false,
     })
     return Result.Ok
   }

@@ -296,6 +296,7 @@ export interface Messages {
   LeaseGrantRequest: {
     readonly TTL: bigint
     readonly ID: bigint
+    readonly quorateFixed: boolean
   }
   LeaseGrantResponse: {
     readonly header?: Messages['ResponseHeader']
@@ -1009,6 +1010,7 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
   LeaseGrantRequest: [
     { name: 'TTL', number: 1, type: 'int64' },
     { name: 'ID', number: 2, type: 'int64' },
+    { name: 'quorate_fixed', number: 110, type: 'bool' },
   ],
   LeaseGrantResponse: [
     { name: 'header', number: 1, type: 'ResponseHeader' },

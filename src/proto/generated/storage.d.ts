@@ -1167,6 +1167,9 @@ export namespace quorate {
             /** SnapshotLease due. */
             due: (number|Long);
 
+            /** SnapshotLease fixed. */
+            fixed: boolean;
+
             /**
              * Encodes the specified SnapshotLease message. Does not implicitly {@link quorate.storage.SnapshotLease.verify|verify} messages.
              * @param message SnapshotLease message or plain object to encode
@@ -1202,6 +1205,9 @@ export namespace quorate {
 
                 /** SnapshotLease due */
                 due?: (number|Long|null);
+
+                /** SnapshotLease fixed */
+                fixed?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

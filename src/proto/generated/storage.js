@@ -3062,6 +3062,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [ttl] SnapshotLease ttl
              * @property {number|Long|null} [index] SnapshotLease index
              * @property {number|Long|null} [due] SnapshotLease due
+             * @property {boolean|null} [fixed] SnapshotLease fixed
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -3126,6 +3127,14 @@ export const quorate = $root.quorate = (() => {
             SnapshotLease.prototype.due = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * SnapshotLease fixed.
+             * @member {boolean} fixed
+             * @memberof quorate.storage.SnapshotLease
+             * @instance
+             */
+            SnapshotLease.prototype.fixed = false;
+
+            /**
              * Encodes the specified SnapshotLease message. Does not implicitly {@link quorate.storage.SnapshotLease.verify|verify} messages.
              * @function encode
              * @memberof quorate.storage.SnapshotLease
@@ -3149,6 +3158,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.index);
                 if (message.due != null && $Object.hasOwnProperty.call(message, "due") && (typeof message.due === "object" ? message.due.low || message.due.high : message.due !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.due);
+                if (message.fixed != null && $Object.hasOwnProperty.call(message, "fixed") && message.fixed !== false)
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.fixed);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3227,6 +3238,15 @@ export const quorate = $root.quorate = (() => {
                                 message.due = value;
                             else
                                 delete message.due;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.fixed = value;
+                            else
+                                delete message.fixed;
                             continue;
                         }
                     }

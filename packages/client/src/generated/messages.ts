@@ -667,10 +667,12 @@ export const RollbackResponse: Message<RollbackResponse> = {
 export interface LeaseGrantRequest {
   readonly TTL: bigint
   readonly ID: bigint
+  readonly quorate_fixed: boolean
 }
 export const LeaseGrantRequest: Message<LeaseGrantRequest> = {
   TTL: [1, 'int64'],
   ID: [2, 'int64'],
+  quorate_fixed: [110, 'bool'],
 }
 
 export interface LeaseGrantResponse {
