@@ -14,6 +14,7 @@ import {
 import { internalWrite, type PendingWrite } from '../../../src/member/proposal/pending-writes.ts'
 import { decodeWrite } from '../../../src/member/storage/log-entry.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
+import { fetchViaBinding } from '../../../src/worker/binding-http.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { b64, bytes } from '../../harness/encoding.ts'
 import { del, Method } from '../../harness/requests.ts'
@@ -526,6 +527,21 @@ describe('the rules of a write', { tags: 'slow' }, () => {
     expect(await prefixes({ ...SHOP, range_end: key('s'), rollouts_only: true })).toEqual([])
     expect(await prefixes({ key: prefix, rollouts_only: true })).toEqual([])
     expect(await prefixes(ALL, root)).toEqual(['shops/', 'shop/eu/', 'shop/', ''])
+  })
+
+  test('a read-only binding with a prefix reads the results of that prefix', async () => {
+    const { d, root, user } = await withUsers()
+    await root.ok('rollout/end', { prefix, id: await root.start() })
+    await user('reader', { permType: 'READ', ...SHOP })
+    const props = { user: 'reader', prefix: 'shop/', readOnly: true }
+    const binding = { ports: d.ports, env: d.env, props, ctx: { waitUntil: () => {} } }
+    const call = async (path: string, body: object) => {
+      const init = { method: 'POST', body: JSON.stringify(body) }
+      return (await fetchViaBinding(binding, new Request(`https://q/v3/${path}`, init))).json()
+    }
+    const rollout = { state: 'ABORTED' }
+    expect(await call('rollout/get', { prefix })).toMatchObject({ rollout })
+    expect(await call('history', SHOP)).toMatchObject({ revisions: [{ rollouts: [rollout] }] })
   })
 })
 

@@ -14,6 +14,7 @@ const CLI = join(root, 'packages/cli/bin/quorate.js')
 const APP = `import { connect } from '@quorate/client'
 export default {
   async fetch(request, env) {
+    if (request.headers.has('preview')) return env.PREVIEW.fetch(request)
     if (request.url.includes('/v3/')) return env.QUORATE.fetch(request)
     const q = connect(env.QUORATE)
     await using lock = await q.lock('app/lock')
@@ -36,13 +37,14 @@ function createProject() {
     ...{ binding: 'QUORATE', service: 'store-staging', entrypoint: 'QuorateBinding' },
     props: { ...props, cluster: 'named' },
   }
+  const preview = { ...staging, binding: 'PREVIEW', props: { ...staging.props, readOnly: true } }
   const config = {
     name: 'app',
     main: 'index.js',
     compatibility_date: '2026-09-30',
     alias: { '@quorate/client': join(root, 'packages/client/src/index.ts') },
     services: [{ binding: 'QUORATE', service: 'store', entrypoint: 'QuorateBinding', props }],
-    env: { staging: { services: [staging] } },
+    env: { staging: { services: [staging, preview] } },
   }
   writeFileSync(join(cwd, 'wrangler.json'), JSON.stringify(config))
   writeFileSync(join(cwd, 'index.js'), APP)
@@ -99,6 +101,9 @@ test("an app reads seeded data through its environment's binding, also after los
   const read = async () => (await fetch(READY.exec(output)?.[1] ?? '')).text()
   await expect.poll(read, { timeout: 120_000 }).toBe('hello denied')
   await expectHttpApi(READY.exec(output)?.[1] ?? '')
+  const init = { method: 'POST', body: '{"key":"YXBwL2E="}', headers: { preview: 'yes' } }
+  const denied = await fetch(`${READY.exec(output)?.[1]}/v3/kv/put`, init)
+  expect(denied.headers.get('quorate-reason')).toBe('readOnlyBinding')
   const q = connect({ url: /The app's cluster: (\S+)\/ui/.exec(output)?.[1] ?? '', session: false })
   const schema = () => q.get('_quorate/schemas/app/').text()
   // Many editors save a file by replacing it.
