@@ -1,5 +1,6 @@
 import { DatabaseSync, type StatementSync } from 'node:sqlite'
 import type { Sql, SqlValue } from '../../src/ports.ts'
+import { RowMeter } from './row-meter.ts'
 
 type Statement = readonly [sql: string, bindings: readonly SqlValue[]]
 
@@ -49,6 +50,7 @@ export class Disk implements Sql {
   /** Whether a crash can lose turns. If not, the disk keeps no copy of them to replay. */
   losesTurns = true
 
+  private meter: RowMeter | null = null
   private readonly perChange = new Map<string, number>()
   private db: DatabaseSync
   private statements = new Map<string, StatementSync[]>()
@@ -74,6 +76,20 @@ export class Disk implements Sql {
     this.rollback = this.db.prepare('ROLLBACK')
   }
 
+  /**
+   * Makes `rows` count what Cloudflare bills from now on. This makes statements slower, and a crash
+   * no longer loses turns.
+   */
+  startMeter(): RowMeter {
+    this.losesTurns = false
+    this.turns = []
+    this.image = { seq: this.issued, bytes: null, alarm: this.alarmAt }
+    this.nextImage = null
+    this.statements.clear()
+    this.meter ??= new RowMeter(this.db, this.rows)
+    return this.meter
+  }
+
   // ---- Sql ----
 
   query(sql: string, ...bindings: SqlValue[]): Iterable<SqlValue[]> {
@@ -88,14 +104,16 @@ export class Disk implements Sql {
       this.recordWrite(sql, bindings)
       return rows
     }
-    return this.iterate(sql, bindings)
+    const rows = this.iterate(sql, bindings)
+    return this.meter?.query(sql, rows) ?? rows
   }
 
   run(sql: string, ...bindings: SqlValue[]): void {
     this.maybeThrow()
     this.beforeWrite()
-    const { changes } = this.use(sql, (s) => s.run(...(bindings as Uint8Array[])))
-    this.rows.written += Number(changes) * this.rowsPerChange(sql)
+    const run = () => Number(this.use(sql, (s) => s.run(...(bindings as Uint8Array[]))).changes)
+    if (this.meter !== null) this.meter.write(sql, run)
+    else this.rows.written += run() * this.rowsPerChange(sql)
     this.recordWrite(sql, bindings)
   }
 
@@ -109,7 +127,7 @@ export class Disk implements Sql {
     if (!/^\s*(?:INSERT|REPLACE|UPDATE|DELETE)\b/i.test(sql)) return 0
     const table = /\b(?:INTO|UPDATE|FROM)\s+(\w+)/i.exec(sql)?.[1] ?? ''
     const indexes = this.db.prepare(
-      "SELECT count(*) AS n FROM sqlite_master WHERE type = 'index' AND sql NOT NULL AND tbl_name = ?",
+      "SELECT count(*) AS n FROM sqlite_master WHERE type = 'index' AND sql NOT LIKE '%WHERE%' AND tbl_name = ?",
     )
     const n = 1 + Number((indexes.get(table) as { n: number }).n)
     this.perChange.set(sql, n)
@@ -140,8 +158,9 @@ export class Disk implements Sql {
   }
 
   /**
-   * Row counts as Cloudflare bills them: an entry in a secondary index counts as a row. `read`
-   * counts the rows returned to the caller.
+   * The rows that were returned, and those that were changed, with their entries in full indexes.
+   * This omits the rows that a statement only counts, skips or filters out, and partial indexes. To
+   * measure a cost, call `startMeter` first.
    */
   readonly rows = { read: 0, written: 0 }
 
@@ -251,6 +270,7 @@ export class Disk implements Sql {
     this.db.close()
     this.db = new DatabaseSync(':memory:')
     if (bytes !== null) this.db.deserialize(bytes)
+    this.meter &&= new RowMeter(this.db, this.rows)
     this.begin = this.db.prepare('BEGIN')
     this.commit = this.db.prepare('COMMIT')
     this.rollback = this.db.prepare('ROLLBACK')
@@ -294,7 +314,7 @@ export class Disk implements Sql {
   private checkOut(sql: string): StatementSync {
     const free = this.statements.get(sql)?.pop()
     if (free !== undefined) return free
-    const statement = this.db.prepare(sql)
+    const statement = this.db.prepare(this.meter?.instrument(sql) ?? sql)
     statement.setReturnArrays(true)
     return statement
   }
@@ -315,7 +335,7 @@ export class Disk implements Sql {
   }
 
   private *iterate(sql: string, bindings: readonly SqlValue[]): Generator<SqlValue[]> {
-    if (!cursorQueries.has(sql)) {
+    if (this.meter === null && !cursorQueries.has(sql)) {
       // Fetching all rows at once is twice as fast as iterating.
       const rows = this.use(
         sql,
@@ -340,7 +360,7 @@ export class Disk implements Sql {
       for (const row of statement.iterate(...(bindings as Uint8Array[])) as unknown as Iterable<
         SqlValue[]
       >) {
-        this.rows.read++
+        if (this.meter === null) this.rows.read++
         yield row
       }
     } finally {
