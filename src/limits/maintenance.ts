@@ -19,6 +19,12 @@ export const COMPACTION_SEEK_BACKOFF_MAX_MS = 3_600_000
 /** The interval between compactions in revision mode, as in etcd. */
 export const COMPACTION_REVISION_MS = 300_000
 
+/**
+ * The share by which the history may exceed its retention in revision mode. Without it, every write
+ * to a quiet cluster would cause a second wake, to compact one revision.
+ */
+export const COMPACTION_REVISION_SLACK = 0.001
+
 /** The maximum number of rows in one slice of a hash. */
 export const HASH_SLICE_ROWS = 1000
 

@@ -8,6 +8,7 @@ import { encode } from '../../etcd/codec.ts'
 import {
   COMPACTION_PERIOD_MS,
   COMPACTION_REVISION_MS,
+  COMPACTION_REVISION_SLACK,
   COMPACTION_SAMPLES,
   COMPACTION_SEEK_BACKOFF_MAX_MS,
   COMPACTION_SEEK_MS,
@@ -44,6 +45,8 @@ export class AutoCompact {
   readonly #retention: Retention | null
   #state: CompactionState | null = null
   #inFlight: RequestId | null = null
+  /** Whether storage may hold a due time, which sets the alarm again after every restart. */
+  #isDueSaved: boolean
   /**
    * How long the member stays awake waiting for a leader, as a timestamp. A leader may set the
    * compaction alarm and then restart. When the alarm fires, there may be no leader yet.
@@ -66,6 +69,7 @@ export class AutoCompact {
     host.deadlines.register('compaction', (now) => this.#onAlarm(now))
     const armed =
       retention === null || host.store.restoring ? 0 : (loadCompactionState(ports.sql)?.due ?? 0)
+    this.#isDueSaved = armed > 0
     if (armed > 0) host.deadlines.set('compaction', armed)
   }
 
@@ -78,6 +82,7 @@ export class AutoCompact {
   endTurn(): void {
     const { store, role, leader, deadlines, writes } = this.#host
     if (this.#retention === null || store.restoring) return
+    if (this.#isDueSaved && leader !== NO_MEMBER && !this.#hasWork) this.#clearDue()
     if (role !== Role.Leader) {
       if (leader === NO_MEMBER) return
       // The current leader takes its own samples.
@@ -139,8 +144,9 @@ export class AutoCompact {
   /** Whether there is anything to compact, now or later. An untouched store is at revision 1. */
   get #hasWork(): boolean {
     const compacted = Math.max(this.#state?.revision ?? 0, this.#host.store.compactRevision)
-    const minRevision = this.#retention?.mode === 'revision' ? 0 : 1
-    return this.#targetRevision > Math.max(compacted, minRevision)
+    if (this.#retention?.mode !== 'revision') return this.#targetRevision > Math.max(compacted, 1)
+    const slack = this.#retention.count * COMPACTION_REVISION_SLACK
+    return this.#targetRevision > Math.max(compacted, 0) + slack
   }
 
   /**
@@ -161,8 +167,21 @@ export class AutoCompact {
   #arm(at: number): void {
     if (this.#state === null) return
     this.#state.due = Math.ceil(at)
+    this.#isDueSaved = true
     saveCompactionState(this.#ports.sql, this.#state)
     this.#host.deadlines.set('compaction', at)
+  }
+
+  /**
+   * Forgets a due time whose work is done. A former leader keeps it until then, so that frequent
+   * elections cannot postpone compaction forever.
+   */
+  #clearDue(): void {
+    this.#isDueSaved = false
+    const state = this.#state ?? loadCompactionState(this.#ports.sql)
+    if (state === null || state.due === 0) return
+    state.due = 0
+    saveCompactionState(this.#ports.sql, state)
   }
 
   #onAlarm(now: number): void {

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import { parseRetention, type Retention, RetentionError } from '../../../src/member/index.ts'
+import { revision } from '../../../src/types.ts'
 import { Cluster } from '../../harness/cluster.ts'
 
 const MINUTE = 60_000
@@ -128,6 +129,61 @@ describe('automatic compaction', () => {
     const { alarmsSet } = cluster
     cluster.run(60 * MINUTE)
     expect(cluster.alarmsSet).toBe(alarmsSet)
+  })
+
+  /** Writes once, and lets the members sleep and restart. Returns what the next hour cost. */
+  function writeAndIdle() {
+    const { wakes, alarmsSet } = cluster
+    cluster.m1.put('k')
+    for (let i = 0; i < 2; i++) {
+      cluster.run(MINUTE)
+      cluster.evict()
+      cluster.run(29 * MINUTE)
+    }
+    return { wakes: cluster.wakes - wakes, alarms: cluster.alarmsSet - alarmsSet }
+  }
+  const keeping = (count: number) =>
+    new Cluster({ exact: true, config: { retention: parseRetention('revision', `${count}`) } })
+
+  it('by revision costs nothing while the history is shorter than the retention', () => {
+    const [off, on] = [0, 1_000_000].map((count) => {
+      cluster = keeping(count)
+      const costs = [writeAndIdle(), writeAndIdle(), cluster.rowsWritten, cluster.messages]
+      cluster.dispose()
+      return costs
+    })
+    expect(on).toEqual(off)
+  })
+
+  it('by revision wakes a quiet cluster once per batch of writes', { tags: 'slow' }, () => {
+    cluster = keeping(1000)
+    put(999)
+    const hours = Array.from({ length: 4 }, () => writeAndIdle())
+    expect(hours.flatMap(({ alarms }, i) => (alarms > 0 ? [i + 1] : []))).toEqual([2, 4])
+    cluster.m1.put('k')
+    cluster.sleep()
+    for (const { engine } of cluster.members)
+      expect([engine?.store.compactRevision, engine?.store.physicalDone(revision(4))]).toEqual([
+        4,
+        true,
+      ])
+  })
+
+  it('leaves no alarm behind in a former leader', () => {
+    cluster = keeping(2)
+    const newest = put(5)
+    const former = cluster.leader
+    former.kill()
+    cluster.until(() => cluster.leaderOrNull !== null)
+    former.start()
+    cluster.run(20 * MINUTE)
+    expect(compacted()).toBe(newest - 2)
+    const { alarmsSet, wakes } = cluster
+    former.kill()
+    former.start()
+    former.status()
+    cluster.run(20 * MINUTE)
+    expect([cluster.alarmsSet, cluster.wakes]).toEqual([alarmsSet, wakes])
   })
 
   it('is off by default', { tags: 'slow' }, () => {
