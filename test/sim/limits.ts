@@ -61,6 +61,8 @@ export interface Limits {
    * drops its state when the snapshot starts.
    */
   readonly twoStatesBytes: number
+  /** How many deletes a read can be behind and still use the live index. */
+  readonly recentDeletes: number
   /** How long a freshness check is valid. The other limits of these checks are derived from it. */
   readonly freshMs: number
   /** How far a reader's clock lags. Usually 0, because the margin for lag hides smaller errors. */
@@ -109,6 +111,7 @@ export function drawLimits(prng: Prng, seed: bigint): Limits {
     oneRound: seed % 2n === 1n ? 'none' : new Prng(seed, 'one round').pick(['all', 'all', 'm1']),
     oldCodeIncarnations: requestWindow < 10_000 ? 0 : new Prng(seed, 'old code').pick([0, 1, 2, 4]),
     twoStatesBytes: seed % SINGLE_STATE_EVERY === 0n ? 0 : 1e9,
+    recentDeletes: new Prng(seed, 'recent deletes').pick([1, 8, 1024]),
     freshMs: new Prng(seed, 'freshness').pick([2000, 4000]),
     clockLagMs: new Prng(seed, 'clock lag').pick([0, 0, 200]),
     keepsWarm: new Prng(seed, 'keep warm').chance(0.5),

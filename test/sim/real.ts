@@ -80,6 +80,7 @@ export function applyLimits(l: Limits): void {
     PURGE_VERSIONS: 4 * l.purgeVersions,
     LONG_CHANGES: l.longChanges,
     BULK_DELETE_KEYS: l.longChanges,
+    RECENT_DELETES: l.recentDeletes,
     TRIM_EVERY: 4,
     CHANGES_LINKED_KEYS: 8,
     CHANGES_SCANNED_ROWS: 4,

@@ -47,6 +47,18 @@ export const SCAN_SKIPPED_ROWS = 10_000
 /** Skipping this many rows in a query costs as much as returning one. */
 export const SKIPPED_PER_ROW = 25
 /**
+ * A scan can use the live index if it is at most this many deletes behind, and their keys fit in
+ * RECENT_DELETE_BYTES. Up to twice as much is kept in memory.
+ */
+export const RECENT_DELETES = 1024
+export const RECENT_DELETE_BYTES = 256 * KiB
+/**
+ * How many history rows a store reads to find the deletes from before its restart: in total, and
+ * for each tombstone that a scan had to read.
+ */
+export const LOOK_BACK_ROWS = 10_000
+export const LOOK_BACK_PER_TOMBSTONE = 2
+/**
  * The changes to a range with up to this many keys are found through the keys' links. For a larger
  * range, the history is scanned instead. A long key counts as several.
  */

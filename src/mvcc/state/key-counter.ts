@@ -1,16 +1,29 @@
 import { successor } from '../../base/bytes.ts'
 import { blob, firstRow, rowCost, rowLimitAfter } from '../../base/sql.ts'
 import type { Span } from '../model/keys.ts'
+import { perSource } from '../tables/live-index.ts'
 import { type Budget, NewestScan, rowLimit, type ScanSource, SEEN } from '../tables/scan.ts'
 import type { ReadPoint } from '../tables/versions.ts'
 
-const PAGE = `SELECT count(*), total(seen AND version > 0), total(NOT seen), max(key) FROM (
-    SELECT key, version, ${SEEN} AS seen FROM key WHERE key >= +?`
-const COUNT_BOUNDED = `${PAGE} AND key < +? ORDER BY key LIMIT +?)`
-const COUNT_UNBOUNDED = `${PAGE} ORDER BY key LIMIT +?)`
+/**
+ * Like SEEN, but for the creation of a key, so that the index alone can answer. It has no sub
+ * revision, so a revision counts only if the read point is at its end.
+ */
+const CREATED = `(create_rev < +? OR (create_rev = +? AND +? = ${Number.MAX_SAFE_INTEGER}))`
+const COUNT = perSource((from, isIndex) => {
+  const page = `SELECT count(*), total(seen AND live), total(NOT seen), max(key) FROM (
+    SELECT key, ${isIndex ? 1 : 'version > 0'} AS live, ${isIndex ? CREATED : SEEN} AS seen
+    ${from} key >= +?`
+  return {
+    bounded: `${page} AND key < +? ORDER BY key LIMIT +?)`,
+    unbounded: `${page} ORDER BY key LIMIT +?)`,
+  }
+})
 
 /** Counting a row inside SQLite costs about a quarter as much as returning it. */
 const COUNTED_PER_ROW = 4
+/** The first page is small, because its tombstones may let the next page use the index. */
+const FIRST_PAGE_ROWS = 64
 const MIN_PAGE_ROWS = 512
 const MAX_PAGE_ROWS = 16_384
 
@@ -23,7 +36,7 @@ export class KeyCounter {
   #from: Uint8Array | null
   /** The remainder of a page that contains changed keys. */
   #changed: NewestScan | null = null
-  #pageRows = MIN_PAGE_ROWS
+  #pageRows = FIRST_PAGE_ROWS
   readonly #store: ScanSource
   readonly #span: Span
   readonly #at: ReadPoint
@@ -47,30 +60,29 @@ export class KeyCounter {
   #runPage(from: Uint8Array, budget: Budget): void {
     const at = this.#at
     const { end, single } = this.#span
+    const { sql, live } = this.#store
+    const source = live.sourceAt(at, budget)
+    if (source !== 'all') this.#pageRows = Math.max(this.#pageRows, MIN_PAGE_ROWS)
     const maxRows = rowLimit(Math.max(64, budget.rows * COUNTED_PER_ROW), this.#pageRows)
     const limit = rowLimitAfter(from, maxRows)
     this.#store.flush()
-    const { sql } = this.#store
     const rows =
       end === null
-        ? sql.query(COUNT_UNBOUNDED, at.main, at.main, at.sub, from, limit)
-        : sql.query(COUNT_BOUNDED, at.main, at.main, at.sub, from, end, limit)
-    const [keys, live, changed, last] = firstRow(rows) ?? []
+        ? sql.query(COUNT[source].unbounded, at.main, at.main, at.sub, from, limit)
+        : sql.query(COUNT[source].bounded, at.main, at.main, at.sub, from, end, limit)
+    const [keys, present, changed, last] = firstRow(rows) ?? []
     const count = Number(keys ?? 0)
-    budget.rows--
-    if (count === 0) {
-      this.#from = null
-      return
-    }
-    const next = successor(blob(last))
-    budget.rows -= Math.ceil((count * rowCost(next)) / COUNTED_PER_ROW)
+    const next = count === 0 ? from : successor(blob(last))
+    budget.rows -= 1 + Math.ceil((count * rowCost(next)) / COUNTED_PER_ROW)
     this.#from = count < limit || single ? null : next
-    if (Number(changed) === 0) {
-      this.total += Number(live)
+    const page = { start: from, end: this.#from ?? end, single: false }
+    if (Number(changed) === 0 && (source === 'all' || live.deletedAfter(at, page).length === 0)) {
+      this.total += Number(present)
+      live.onTombstonesRead(count - Number(present))
       this.#pageRows = Math.min(MAX_PAGE_ROWS, this.#pageRows * 2)
       return
     }
-    this.#changed = new NewestScan(this.#store, { start: from, end: next, single: false })
+    this.#changed = new NewestScan(this.#store, page, at)
     this.#pageRows = MIN_PAGE_ROWS
   }
 

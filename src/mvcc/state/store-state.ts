@@ -24,6 +24,7 @@ import type { AppliedBatch } from '../model/types.ts'
 import { AppliedEntries, keysAfter } from '../tables/entries.ts'
 import { HistoryEnd } from '../tables/history-end.ts'
 import { newestRow, rowAt } from '../tables/history-table.ts'
+import { LiveKeys } from '../tables/live-keys.ts'
 import {
   type CompactState,
   type ImportRow,
@@ -34,7 +35,7 @@ import {
 } from '../tables/meta.ts'
 import type { Budget, ScanSource } from '../tables/scan.ts'
 import { openTables } from '../tables/schema.ts'
-import { afterRevision, type ReadPoint, Versions } from '../tables/versions.ts'
+import { afterRevision, beforeChange, type ReadPoint, Versions } from '../tables/versions.ts'
 import { CountCache, type CountInProgress, countCacheKey } from './count-cache.ts'
 import { KeyCounter } from './key-counter.ts'
 import { packEntries } from './pack-entries.ts'
@@ -96,6 +97,7 @@ export class StoreState implements ScanSource {
   readonly sql: Sql
   readonly history: HistoryEnd
   readonly versions: Versions
+  readonly live: LiveKeys
   readonly writer: VersionWriter
   /** Entries that have been applied but not flushed. */
   readonly entries = new AppliedEntries()
@@ -137,6 +139,7 @@ export class StoreState implements ScanSource {
     openTables(sql)
     this.sql = sql
     this.history = new HistoryEnd(sql)
+    this.live = new LiveKeys(sql)
     this.versions = new Versions(sql, this)
     this.writer = new VersionWriter(this)
     this.auth = new Auth(sql)
@@ -151,6 +154,8 @@ export class StoreState implements ScanSource {
   readPosition(): void {
     this.#readPosition()
     this.writtenIndex = this.appliedIndex
+    const end = this.job === null ? this.now() : beforeChange(this.job.revision, this.job.sub)
+    this.live.reset(this.importing === null ? end : null)
   }
 
   #readPosition(): void {

@@ -9,7 +9,7 @@ import { STORE_TABLES } from '../tables/schema.ts'
 const SPARE = '_spare'
 /** Matches table names, but not columns of the same name. `lease_due` is an index. */
 const NAMES = new RegExp(
-  `\\b((?:FROM|JOIN|INTO|UPDATE|TABLE|EXISTS|ON|name =) '?)(${[...STORE_TABLES, 'lease_due'].join('|')})\\b`,
+  `\\b((?:FROM|JOIN|INTO|UPDATE|TABLE|EXISTS|ON|(?:tbl_)?name =) '?)(${[...STORE_TABLES, 'lease_due'].join('|')})\\b`,
   'g',
 )
 

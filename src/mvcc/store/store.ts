@@ -147,9 +147,9 @@ export class Store {
     this.#state.versions.clearCache()
   }
 
-  /** Roughly how many bytes the unflushed versions and the deduplication window use. */
+  /** Roughly how many bytes the unflushed versions, recent deletes and request IDs use. */
   get heldBytes(): number {
-    return this.#state.versions.unwrittenBytes + this.#state.window.bytes
+    return this.#state.versions.unwrittenBytes + this.#state.live.bytes + this.#state.window.bytes
   }
 
   /** Whether the store is waiting for a full snapshot. Until it arrives, every read throws. */

@@ -10,6 +10,7 @@ import type { Sql, SqlValue } from '../../ports.ts'
 import { NO_LEASE, revision } from '../../types.ts'
 import { NO_OLDER } from '../model/older-versions.ts'
 import { type NewestVersion, writeNewest } from './key-table.ts'
+import { type KeySource, perSource } from './live-index.ts'
 import { decodeOlder, maxOlderBytes, RecordWriter } from './record.ts'
 
 /** The fields from a key's newest version that are needed to write its next version. */
@@ -30,17 +31,16 @@ const bytesOf = (column: string) => `CAST(group_concat(${column}, '') AS BLOB)`
 const lengthsOf = (column: string) => `group_concat(coalesce(length(${column}), 0))`
 
 /** All aggregates see the rows in the subquery's order, so the columns line up. */
-function select(where: string, columns = '', more = ''): string {
+function select(from: string, columns = '', more = ''): string {
   return `SELECT ${lengthsOf('key')}, group_concat(rev), group_concat(sub),
     group_concat(version), ${lengthsOf('older')},
     ${bytesOf(`substr(key, 1, ${MAX_BULK_KEY_BYTES})`)}, ${bytesOf('older')}, count(lease)${more}
-    FROM (SELECT key, rev, sub, version, lease, older${columns} FROM key
-      WHERE ${where} ORDER BY key LIMIT +?)`
+    FROM (SELECT key, rev, sub, version, lease, older${columns} ${from} ORDER BY key LIMIT +?)`
 }
-const BOUNDED = select('key >= +? AND key < +?')
-const UNBOUNDED = select('key >= +?')
+const BOUNDED = perSource((from) => select(`${from} key >= +? AND key < +?`))
+const UNBOUNDED = perSource((from) => select(`${from} key >= +?`))
 const ALL_COLUMNS = select(
-  'key > +?',
+  'FROM key WHERE key > +?',
   ', create_rev, size, value',
   `, group_concat(create_rev), group_concat(size), ${lengthsOf('value')}, ${bytesOf('value')}`,
 )
@@ -54,18 +54,21 @@ function bytes(column: SqlValue | undefined): Uint8Array {
 }
 
 /**
- * Reads a page of keys from `start` on, including deleted keys. Returns null if any key is too long
- * for bulk reading or has a lease.
+ * Reads a page of keys from `start` on. Returns null if any key is too long for bulk reading or has
+ * a lease.
  */
 export function readPage(
   sql: Sql,
+  source: KeySource,
   start: Uint8Array,
   end: Uint8Array | null,
   limit: number,
 ): KeyState[] | null {
   return decodePage(
     firstRow(
-      end === null ? sql.query(UNBOUNDED, start, limit) : sql.query(BOUNDED, start, end, limit),
+      end === null
+        ? sql.query(UNBOUNDED[source], start, limit)
+        : sql.query(BOUNDED[source], start, end, limit),
     ) ?? [],
   )
 }

@@ -113,9 +113,23 @@ export function readKeys(sql: Sql, keys: readonly Uint8Array[]): NewestVersion[]
   return found
 }
 
-const WRITE =
-  'INSERT OR REPLACE INTO key(key, rev, sub, create_rev, version, lease, size, value, older)'
-const WRITE_ONE = `${WRITE} VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)`
+/**
+ * `overwrite` is for keys whose stored create revision is still right. It does not set that column,
+ * so SQLite leaves the live index alone.
+ */
+type WriteMode = 'replace' | 'overwrite'
+
+function writeStatements(rows: string): Record<WriteMode, string> {
+  const into = `INTO key(key, rev, sub, create_rev, version, lease, size, value, older) ${rows}`
+  const changed = ['rev', 'sub', 'version', 'lease', 'size', 'value', 'older']
+  const set = changed.map((column) => `${column} = excluded.${column}`).join(', ')
+  return {
+    replace: `INSERT OR REPLACE ${into}`,
+    overwrite: `INSERT OR REPLACE ${into} ON CONFLICT(key) DO UPDATE SET ${set}`,
+  }
+}
+
+const WRITE_ONE = writeStatements('VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)')
 
 /** Lengths are encoded in ten bits. Rows with a longer key or value are written individually. */
 const MAX_PART_BYTES = 1023
@@ -133,9 +147,9 @@ const decimalAt = (at: string) => `CAST(${bytesAt(at, DECIMAL_BYTES)} AS INTEGER
  * Writes many rows using only two parameters. Binding each value separately would cost 1 µs per
  * value, while SQLite writes a whole row in 1.5 µs. ?1 contains the rows encoded by `addRow`, and
  * ?2 contains the numbers that `addRow` returned. The LIMIT clauses make SQLite evaluate each
- * number once instead of at every use.
+ * number once instead of at every use. Without a WHERE clause, ON CONFLICT would be ambiguous.
  */
-const WRITE_MANY = `${WRITE}
+const WRITE_MANY = writeStatements(`
   SELECT ${bytesAt(`at + ${HEADER_BYTES}`, 'keys')}, rev, ${decimalAt(`at + ${DECIMAL_BYTES}`)},
     iif(more, ${decimalAt('rest')}, rev), iif(more, ${decimalAt(`rest + ${DECIMAL_BYTES}`)}, 1),
     iif(more, nullif(${bytesAt(`rest + ${3 * DECIMAL_BYTES}`, LEASE_BYTES)}, zeroblob(${LEASE_BYTES})), NULL),
@@ -146,7 +160,7 @@ const WRITE_MANY = `${WRITE}
       ${decimalAt('at')} AS rev
     FROM (SELECT value >> 32 AS at, (value >> 22) & 1023 AS keys, (value >> 12) & 1023 AS inline,
         value & 4095 AS more
-      FROM (SELECT value FROM json_each(?2) LIMIT -1) LIMIT -1) LIMIT -1)`
+      FROM (SELECT value FROM json_each(?2) LIMIT -1) LIMIT -1) LIMIT -1) WHERE true`)
 const NO_LEASE_BYTES = leaseBytes(NO_LEASE)
 
 /**
@@ -171,27 +185,31 @@ function addRow(newest: NewestVersion): number {
 }
 
 /** Writes the rows of these keys. This is fastest if `newest` is sorted by key. */
-export function writeNewest(sql: Sql, newest: readonly NewestVersion[]): void {
+export function writeNewest(
+  sql: Sql,
+  newest: readonly NewestVersion[],
+  mode: WriteMode = 'replace',
+): void {
   let rows: number[] = []
   const write = (): void => {
-    if (rows.length > 0) sql.run(WRITE_MANY, writer.take(), `[${rows}]`)
+    if (rows.length > 0) sql.run(WRITE_MANY[mode], writer.take(), `[${rows}]`)
     rows = []
   }
   for (const version of newest) {
     const isLong =
       version.key.length > MAX_PART_BYTES || (version.size > MAX_PART_BYTES && isInline(version))
     if (isLong || writer.length >= BOUND_BYTES) write()
-    if (isLong) writeOne(sql, version)
+    if (isLong) writeOne(sql, version, mode)
     else rows.push(addRow(version))
   }
   write()
 }
 
-function writeOne(sql: Sql, newest: NewestVersion): void {
+function writeOne(sql: Sql, newest: NewestVersion, mode: WriteMode): void {
   const { key, rev, sub, createRev, version, lease, size, value, older } = newest
   const inline = isInline(newest) ? value : null
   const numbers = [rev, sub, createRev, version]
-  sql.run(WRITE_ONE, key, ...numbers, leaseColumn(lease), size, inline, encodeOlder(older))
+  sql.run(WRITE_ONE[mode], key, ...numbers, leaseColumn(lease), size, inline, encodeOlder(older))
 }
 
 export function removeKey(sql: Sql, key: Uint8Array, rev: Revision, sub: number): void {

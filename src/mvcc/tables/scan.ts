@@ -21,6 +21,8 @@ import type { VersionRef } from '../model/older-versions.ts'
 import type { Version } from '../model/version.ts'
 import { type KeyState, readPage } from './key-pages.ts'
 import { decodeKeyRow, isInline, type NewestVersion } from './key-table.ts'
+import { type KeySource, perSource } from './live-index.ts'
+import type { KeyPage, LiveKeys } from './live-keys.ts'
 import { isVisibleAt, type ReadPoint, type Versions } from './versions.ts'
 
 const VERSION = `${SHORT_KEY}, rev, sub, create_rev, version, lease, size`
@@ -36,7 +38,7 @@ const COLUMNS = {
 
 type Mode = 'value' | 'meta'
 
-/** After this many consecutive non-live keys, the scan filters them out in SQL. */
+/** After this many consecutive non-live keys, a scan of all rows filters them out in SQL. */
 const DEAD_ROWS_THRESHOLD = 64
 
 /** Two variants of a statement: one for bounded spans and one for unbounded spans. */
@@ -51,8 +53,10 @@ function statements(order: string) {
     bounded: select('key >= +? AND key < +?'),
     unbounded: select('key >= +?'),
   })
-  const select = (mode: keyof typeof COLUMNS) => (where: string) =>
-    `SELECT ${COLUMNS[mode]} FROM key WHERE ${where} ORDER BY key ${order} LIMIT +?`
+  const select =
+    (mode: keyof typeof COLUMNS, from = 'FROM key WHERE') =>
+    (where: string) =>
+      `SELECT ${COLUMNS[mode]} ${from} ${where} ORDER BY key ${order} LIMIT +?`
   /**
    * Filters out keys that cannot be live at the read point. Doing this in SQL is cheaper, because
    * most of the cost is in returning rows.
@@ -60,9 +64,9 @@ function statements(order: string) {
   const present = (mode: Mode) => (where: string) =>
     select(mode)(`${where} AND CASE WHEN ${SEEN} THEN version > 0 ELSE older IS NOT NULL END`)
   return {
-    value: both(select('value')),
-    meta: both(select('meta')),
-    newest: both(select('newest')),
+    value: perSource((from) => both(select('value', from))),
+    meta: perSource((from) => both(select('meta', from))),
+    newest: perSource((from) => both(select('newest', from))),
     present: { value: both(present('value')), meta: both(present('meta')) },
     /** Finds the next key that is currently live. */
     live: both(
@@ -103,6 +107,7 @@ export function rowLimit(rows: number, max: number): number {
 export interface ScanSource {
   readonly sql: Sql
   readonly versions: Versions
+  readonly live: LiveKeys
   flush(): void
 }
 
@@ -185,6 +190,8 @@ export class Scan {
     expected: number,
     emit: (version: Version) => boolean,
   ): boolean {
+    const { live } = this.#store
+    const source = live.sourceAt(this.#at, budget)
     const useful = Math.max(Math.ceil(expected * 1.25), this.#deadRows)
     const maxRows = rowLimit(budget.rows, Math.min(this.#page, useful))
     const rowsThatFit = Math.ceil((2 * Math.max(0, budget.bytes)) / (this.#size + 1))
@@ -192,9 +199,12 @@ export class Scan {
     const limit = rowLimitAfter(from, Math.max(1, Math.min(maxRows, rowsThatFit)))
     this.#page = Math.min(SCAN_PAGE_ROWS, this.#page * 4)
     const { page, remainder } =
-      this.#deadRows >= DEAD_ROWS_THRESHOLD && from.length <= LONG_KEY_BYTES
+      source === 'all' &&
+      !live.canLookBack &&
+      this.#deadRows >= DEAD_ROWS_THRESHOLD &&
+      from.length <= LONG_KEY_BYTES
         ? this.#readPresent(rest, limit, budget)
-        : this.#read(rest, limit)
+        : this.#read(source, rest, limit)
     const large = this.#mode === 'meta' ? -1 : page.findIndex(({ size }) => size > this.#largest)
     const keys = large < 0 ? page : page.slice(0, large)
     const versions = this.#resolveVersions(keys, budget)
@@ -250,12 +260,16 @@ export class Scan {
     return this.#backward ? { ...rest, end: key } : { ...rest, start: successor(key) }
   }
 
-  #read(rest: Span, limit: number): Page {
+  #read(source: KeySource, rest: Span, limit: number): Page {
     this.#store.flush()
-    const { sql } = this.#store
+    const { sql, live } = this.#store
     const { main } = this.#at
-    const text = (this.#backward ? BACKWARD : FORWARD)[this.#mode]
-    return this.#toPage(rest, readKeyRows(sql, limit, ...bindSpan(text, [main], rest, [])), null)
+    const text = (this.#backward ? BACKWARD : FORWARD)[this.#mode][source]
+    const page = decodePage(readKeyRows(sql, limit, ...bindSpan(text, [main], rest, [])))
+    if (source !== 'all')
+      return this.#toPage(rest, live.addDeleted(page, rest, this.#at, limit, this.#backward), null)
+    live.onTombstonesRead(countTombstones(page))
+    return this.#toPage(rest, page, null)
   }
 
   /**
@@ -271,12 +285,11 @@ export class Scan {
     budget.rows -= SCAN_SKIPPED_ROWS / SKIPPED_PER_ROW
     const [near, remainder] = key === null ? [rest, null] : this.#split(rest, key)
     const query = bindSpan(present[this.#mode], [main], near, [main, main, sub])
-    return this.#toPage(rest, readKeyRows(sql, limit, ...query), remainder)
+    return this.#toPage(rest, decodePage(readKeyRows(sql, limit, ...query)), remainder)
   }
 
   /** `next` is the span to continue with once these rows are exhausted. */
-  #toPage(rest: Span, { rows, ended }: KeyRows, next: Span | null): Page {
-    const page = decodeKeyRows(rows)
+  #toPage(rest: Span, { keys: page, ended }: KeyPage<NewestVersion>, next: Span | null): Page {
     const last = page.at(-1)
     return { page, remainder: ended || last === undefined ? next : this.#restAfter(rest, last.key) }
   }
@@ -319,8 +332,12 @@ function firstKey(rows: Iterable<SqlValue[]>): Uint8Array | null {
   return row === null ? null : blob(row[0])
 }
 
-function decodeKeyRows(rows: readonly SqlValue[][]): NewestVersion[] {
-  return rows.map((row) => decodeKeyRow(blob(row[0]), row, 1))
+function decodePage({ rows, ended }: KeyRows): KeyPage<NewestVersion> {
+  return { keys: rows.map((row) => decodeKeyRow(blob(row[0]), row, 1)), ended }
+}
+
+function countTombstones({ keys }: KeyPage<KeyState>): number {
+  return keys.filter(({ version }) => version === 0).length
 }
 
 /**
@@ -331,8 +348,11 @@ export class NewestScan {
   #from: Uint8Array | null
   readonly #store: ScanSource
   readonly #span: Span
+  readonly #since: ReadPoint | null
 
-  constructor(store: ScanSource, span: Span) {
+  /** The scan may omit the keys that were deleted before `since`. */
+  constructor(store: ScanSource, span: Span, since: ReadPoint | null = null) {
+    this.#since = since
     this.#store = store
     this.#span = span
     this.#from = span.start
@@ -342,33 +362,43 @@ export class NewestScan {
    * Returns up to `limit` keys, including deleted ones. Returns fewer at the end or if the keys are
    * long. If they cannot be read in bulk, `budget` is charged one row for each.
    */
-  next(limit: number, budget?: Budget): readonly KeyState[] {
-    const { end } = this.#span
+  next(limit: number, budget = { rows: 0 }): readonly KeyState[] {
     const from = this.#from
     if (from === null) return []
     this.#store.flush()
-    const { keys, ended } = this.#read(from, end, rowLimitAfter(from, limit), budget)
+    const { keys, ended } = this.#read(
+      { ...this.#span, start: from },
+      rowLimitAfter(from, limit),
+      budget,
+    )
     const last = keys.at(-1)
     this.#from = last === undefined || ended ? null : successor(last.key)
     return keys
   }
 
-  #read(
-    start: Uint8Array,
-    end: Uint8Array | null,
+  #read(rest: Span, limit: number, budget: { rows: number }): KeyPage<KeyState> {
+    const { live } = this.#store
+    const since = this.#since
+    if (since === null) return this.#query('all', rest, limit, budget)
+    const source = live.sourceAt(since, budget)
+    const page = this.#query(source, rest, limit, budget)
+    if (source !== 'all') return live.addDeleted(page, rest, since, limit)
+    live.onTombstonesRead(countTombstones(page))
+    return page
+  }
+
+  #query(
+    source: KeySource,
+    rest: Span,
     limit: number,
-    budget?: Budget,
-  ): { readonly keys: readonly KeyState[]; readonly ended: boolean } {
+    budget: { rows: number },
+  ): KeyPage<KeyState> {
     const { sql } = this.#store
-    const keys = readPage(sql, start, end, limit)
+    const keys = readPage(sql, source, rest.start, rest.end, limit)
     if (keys !== null) return { keys, ended: keys.length < limit }
-    const { rows, ended } = readKeyRows(
-      sql,
-      limit,
-      ...bindSpan(FORWARD.newest, [], { start, end }, []),
-    )
-    if (budget !== undefined) budget.rows -= rows.length
-    return { keys: decodeKeyRows(rows), ended }
+    const found = readKeyRows(sql, limit, ...bindSpan(FORWARD.newest[source], [], rest, []))
+    budget.rows -= found.rows.length
+    return decodePage(found)
   }
 
   /**

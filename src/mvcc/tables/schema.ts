@@ -1,6 +1,6 @@
 /**
- * The store's tables. Only leases have a secondary index, because every row written is billed and
- * each index entry counts as an extra row.
+ * The store's tables. They have few secondary indexes, because every row written is billed and each
+ * index entry counts as an extra row.
  */
 import { AUTH_TABLES } from '../../auth/index.ts'
 import { hasTable } from '../../base/sql.ts'
@@ -8,13 +8,13 @@ import { LEASE_TABLES } from '../../lease/index.ts'
 import type { Sql } from '../../ports.ts'
 import { HISTORY_TABLE } from './history-table.ts'
 import { KEY_TABLE } from './key-table.ts'
+import { createLiveIndex } from './live-index.ts'
 import { readFormat, writeFormat } from './meta.ts'
 
 /** The encoding of the store's rows. This version reads no other. */
 export const STORE_FORMAT = 3
 
-const TABLES = [
-  KEY_TABLE,
+const OTHER_TABLES = [
   HISTORY_TABLE,
   'CREATE TABLE IF NOT EXISTS mvcc_meta(name TEXT PRIMARY KEY, data BLOB NOT NULL) WITHOUT ROWID',
   ...LEASE_TABLES,
@@ -51,7 +51,10 @@ export class StoreFormatError extends Error {
  */
 export function openTables(sql: Sql): void {
   if (!hasTable(sql, 'mvcc_meta')) {
-    for (const table of TABLES) sql.run(table)
+    sql.run(KEY_TABLE)
+    // Every start looks for the index, and reads the schema's rows up to it.
+    createLiveIndex(sql)
+    for (const table of OTHER_TABLES) sql.run(table)
     writeFormat(sql, STORE_FORMAT)
   }
   const format = readFormat(sql)

@@ -123,6 +123,7 @@ export interface VersionsHost {
   readonly floor: Revision
   readonly appliedIndex: LogIndex
   readonly history: HistoryEnd
+  readonly live: { onDeleted(tombstone: Version): void }
   /** Whether the open batch has written rows for an entry that is not fully flushed. */
   wroteRows: boolean
   /** Writes buffered changes to the tables. */
@@ -144,6 +145,8 @@ export class Versions {
   #unwrittenBytes = 0
   /** The newest unflushed version of each key. */
   #newest = new Map<string, NewestVersion>()
+  /** Those of these keys that were created or deleted since the last flush. */
+  readonly #replaced = new Set<string>()
   /**
    * Caches each key's newest stored version, or null if the key has no row. The value is cached
    * only if it has been read. The cache has two generations, and the current generation replaces
@@ -336,7 +339,10 @@ export class Versions {
     }
     this.#unwritten.push(newest)
     this.#unwrittenBytes += newest.key.length + newest.value.length
-    this.#newest.set(byteString(newest.key), newest)
+    const name = byteString(newest.key)
+    this.#newest.set(name, newest)
+    if (newest.version <= 1) this.#replaced.add(name)
+    if (newest.version === 0) this.#host.live.onDeleted(newest)
   }
 
   /** Builds the list of older versions for the version that replaces `before`. */
@@ -367,6 +373,7 @@ export class Versions {
 
   #writeDeleted(deleted: NewestVersion[], rev: Revision, origin: Uint8Array): void {
     this.#host.flush()
+    for (const newest of deleted) this.#host.live.onDeleted(newest)
     this.#unwritten = deleted
     this.#origins.set(rev, origin)
     this.flushHistory(MAX_REVISION, following(this.#host.appliedIndex), null)
@@ -420,11 +427,15 @@ export class Versions {
 
   /** Writes the key rows of all unflushed versions. */
   flushKeys(): void {
-    const names = [...this.#newest.keys()].sort()
-    writeNewest(
-      this.#sql,
-      names.map((name) => this.#newest.get(name) as NewestVersion),
-    )
+    const replaced: NewestVersion[] = []
+    const overwritten: NewestVersion[] = []
+    for (const name of [...this.#newest.keys()].sort()) {
+      const rows = this.#replaced.has(name) ? replaced : overwritten
+      rows.push(this.#newest.get(name) as NewestVersion)
+    }
+    writeNewest(this.#sql, replaced)
+    writeNewest(this.#sql, overwritten, 'overwrite')
+    this.#replaced.clear()
     for (const [name, newest] of this.#newest) this.#addToCache(name, newest)
     this.#newest = new Map()
   }
@@ -464,6 +475,7 @@ export class Versions {
     this.#origins.clear()
     this.#unwrittenBytes = 0
     this.#newest = new Map()
+    this.#replaced.clear()
     this.clearCache()
   }
 }

@@ -3,7 +3,7 @@
 import { successor } from '../../base/bytes.ts'
 import { failInvariant } from '../../base/invariant.ts'
 import { detachAll, findLease, listKeys } from '../../lease/index.ts'
-import { NO_LEASE, preceding } from '../../types.ts'
+import { MAX_REVISION, NO_LEASE, preceding } from '../../types.ts'
 import { type Span, spanOf } from '../model/keys.ts'
 import { QUERY_ROWS } from '../model/limits.ts'
 import { Result } from '../model/results.ts'
@@ -209,7 +209,7 @@ function* removeSpan(x: Execution, span: Span, i: number, budget: Budget): Work<
   }
   const { lastKey } = job
   const rest = lastKey.length === 0 ? span : { ...span, start: successor(lastKey) }
-  const scan = new NewestScan(store, rest)
+  const scan = new NewestScan(store, rest, afterRevision(MAX_REVISION))
   budget.rows -= QUERY_ROWS
   for (;;) {
     const keys = scan.next(rowLimit(budget.rows * TOMBSTONES_PER_ROW, DELETE_PAGE))

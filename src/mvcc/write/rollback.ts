@@ -64,7 +64,7 @@ export function* planRollback(
   if (request.revision > current) return rejected(Result.FutureRevision)
   if (request.revision < Math.max(1, store.compact.compacted)) return rejected(Result.Compacted)
   const target = revision(request.revision)
-  const scan = new NewestScan(store, spanOf(request.key, request.rangeEnd))
+  const scan = new NewestScan(store, spanOf(request.key, request.rangeEnd), afterRevision(target))
   const ops: RollbackOp[] = []
   const skipped: Uint8Array[] = []
   let [touched, bytes] = [0, 0]
