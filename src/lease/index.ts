@@ -3,9 +3,10 @@
  */
 export { LeaseClock } from './clock.ts'
 export { leaseBytes, leaseColumn, leaseIdFromBytes } from './id.ts'
-export { Lessor } from './lessor.ts'
+export { Lessor, type SweepCause } from './lessor.ts'
 export {
   attach,
+  capDueTimes,
   type DueCursor,
   detach,
   detachAll,
@@ -16,9 +17,11 @@ export {
   type GrantedLease,
   insertLease,
   installStagedLeases,
+  isDueTooLate,
   LEASE_TABLES,
   type LeaseKeys,
   listDue,
+  listFirst,
   listGranted,
   listKeys,
   listLeases,

@@ -2,12 +2,15 @@
  * Tracks lease expiry on the leader for one term. Leases that were granted or renewed in this term
  * are kept in a bounded in-memory set. All other leases are assumed to have been alive at the start
  * of the term. They expire one TTL after the term started or at their stored due time, whichever is
- * later. All times are in milliseconds on the lease clock.
+ * later. All times are in milliseconds on the lease clock. Fixed leases are not tracked here.
  */
 import { LEASE_SLEEP_SLACK_MS } from '../limits.ts'
-import { type LeaseId, type LogIndex, NO_LEASE } from '../types.ts'
+import type { LeaseId, LogIndex } from '../types.ts'
 import { Heap } from './heap.ts'
 import type { DueCursor, GrantedLease } from './table.ts'
+
+/** Why due times are checked: they are about to be used, were written, or the clock jumped. */
+export type SweepCause = 'start' | 'write' | 'clockSetBack'
 
 /** The operations on the lease table that a lessor needs. */
 export interface LeaseRows {
@@ -15,6 +18,7 @@ export interface LeaseRows {
   dueLeases(after: DueCursor | null, upTo: number, limit: number): GrantedLease[]
   firstDue(after: DueCursor | null): number | null
   setLeaseDue(id: LeaseId, due: number): void
+  sweepLeases(fixed: boolean, now: number, cause: SweepCause): boolean
 }
 
 export interface LessorOptions {
@@ -68,8 +72,8 @@ export class Lessor {
   #cursor: DueCursor | null = null
   /** The due time of the first row after the cursor, or null if there is none. */
   #nextRowDue: number | null
-  /** The position of {@link sweep}, or null once it has checked every row. */
-  #sweepCursor: DueCursor | null
+  /** Null while {@link sweep} has nothing to do. */
+  #sweepCause: SweepCause | null = 'start'
   #expiring = 0
 
   constructor(rows: LeaseRows, options: LessorOptions) {
@@ -77,7 +81,6 @@ export class Lessor {
     this.#options = options
     this.#slack = options.resumedFromSleep ? LEASE_SLEEP_SLACK_MS : 0
     this.#nextRowDue = rows.firstDue(null)
-    this.#sweepCursor = { due: options.start, id: NO_LEASE }
   }
 
   get start(): number {
@@ -97,6 +100,7 @@ export class Lessor {
   /** Records an applied grant. */
   onGranted(lease: GrantedLease, now: number): void {
     this.#track(lease, now + lease.ttl * 1000)
+    this.#sweepCause = 'write'
     this.#nextRowDue = Math.min(this.#nextRowDue ?? lease.due, lease.due)
     // If the clock of the member that granted the lease was far behind, the row may sort before the
     // cursor and never be loaded. That is safe because the lease is now in memory.
@@ -180,21 +184,16 @@ export class Lessor {
   }
 
   /**
-   * Checks the next `limit` rows in a scan of future due times that runs once per term. A lease
-   * cannot have more than its TTL left, so a due time beyond that must have been written by a clock
-   * that was ahead. Such due times are corrected, because the row would otherwise be loaded too
-   * late.
+   * Corrects due times from a fast clock, because their rows would be loaded too late. Call it at
+   * the start of the term and at the end of each turn. `now` must not be behind the lease clock.
    */
-  sweep(now: number, limit: number): void {
-    if (this.#sweepCursor === null) return
-    const rows = this.#rows.dueLeases(this.#sweepCursor, Number.MAX_SAFE_INTEGER, limit)
-    this.#sweepCursor = rows.length < limit ? null : (rows.at(-1) ?? null)
-    for (const lease of rows) {
-      const latest = now + lease.ttl * 1000
-      if (lease.due <= latest || this.#findTracked(lease) !== undefined) continue
-      this.#rows.setLeaseDue(lease.id, latest)
-      this.#nextRowDue = Math.min(this.#nextRowDue ?? latest, latest)
-    }
+  sweep(now: number): void {
+    const cause = this.#sweepCause
+    this.#sweepCause = null
+    if (cause === null || !this.#rows.sweepLeases(false, now, cause)) return
+    for (const tracked of this.#tracked.values())
+      tracked.due = Math.min(tracked.due, now + tracked.ttl * 1000)
+    this.#nextRowDue = this.#rows.firstDue(this.#cursor)
   }
 
   /** Returns up to `limit` expired leases and marks them as expiring until they are revoked. */
@@ -232,10 +231,15 @@ export class Lessor {
       if (tracked.due <= tracked.deadline && tracked.due >= tracked.deadline - LEASE_SLEEP_SLACK_MS)
         continue
       if (left-- === 0) return false
-      tracked.due = tracked.deadline - LEASE_SLEEP_SLACK_MS
-      this.#rows.setLeaseDue(tracked.id, tracked.due)
+      this.#writeDue(tracked, tracked.deadline - LEASE_SLEEP_SLACK_MS)
     }
     return true
+  }
+
+  #writeDue(tracked: TrackedLease, due: number): void {
+    tracked.due = due
+    this.#rows.setLeaseDue(tracked.id, due)
+    this.#sweepCause = 'write'
   }
 
   /** Returns the in-memory entry for this grant, ignoring an earlier grant with the same ID. */
@@ -299,7 +303,7 @@ export class Lessor {
       this.#tracked.size - this.#options.max + (this.#options.max >> 7),
     )
     for (const tracked of evicted) {
-      if (tracked.due !== tracked.deadline) this.#rows.setLeaseDue(tracked.id, tracked.deadline)
+      if (tracked.due !== tracked.deadline) this.#writeDue(tracked, tracked.deadline)
       tracked.state = 'gone'
       this.#tracked.delete(tracked.id)
     }

@@ -3,6 +3,7 @@
  * keeps its own due times.
  */
 import { blob, firstRow, readKeyRows, rowLimitAfter, SHORT_KEY } from '../base/sql.ts'
+import { LEASE_SKEW_MS } from '../limits.ts'
 import type { Sql, SqlValue } from '../ports.ts'
 import { type LeaseId, type LogIndex, logIndex } from '../types.ts'
 import { leaseBytes, leaseIdFromBytes } from './id.ts'
@@ -34,6 +35,11 @@ const FIXED_END = FIXED_OFFSET / 2
 
 function storedDue(due: number, fixed: boolean): number {
   return fixed ? Math.ceil(due) + FIXED_OFFSET : due
+}
+
+/** Returns the exclusive start and the inclusive end of one kind of lease's stored due times. */
+function storedRange(fixed: boolean): [number, number] {
+  return fixed ? [Number.MIN_SAFE_INTEGER, FIXED_END] : [FIXED_END, Number.MAX_SAFE_INTEGER]
 }
 
 export interface Lease {
@@ -103,7 +109,15 @@ function parseLeaseRows(rows: Iterable<SqlValue[]>): GrantedLease[] {
   return found
 }
 
-/** Returns up to `limit` leases after `after` that are due by `upTo`, in (due, id) order. */
+/** Returns the first `limit` fixed or ordinary leases that are due by `upTo`. */
+export function listFirst(sql: Sql, fixed: boolean, upTo: number, limit: number): GrantedLease[] {
+  const [start, end] = storedRange(fixed)
+  const query =
+    'SELECT id, ttl, idx, due FROM lease WHERE due > +? AND due <= +? ORDER BY due, id LIMIT +?'
+  return parseLeaseRows(sql.query(query, start, Math.min(end, storedDue(upTo, fixed)), limit))
+}
+
+/** Returns up to `limit` ordinary leases after `after` that are due by `upTo`, earliest first. */
 export function listDue(
   sql: Sql,
   after: DueCursor | null,
@@ -121,7 +135,7 @@ export function listDue(
   )
 }
 
-/** Returns the due time of the first lease after `after`, or null if there is none. */
+/** Returns the due time of the first ordinary lease after `after`, or null if there is none. */
 export function firstDue(sql: Sql, after: DueCursor | null): number | null {
   const id = after === null ? new Uint8Array(0) : leaseBytes(after.id)
   const query = 'SELECT due FROM lease WHERE (due, id) > (+?, +?) ORDER BY due, id LIMIT 1'
@@ -130,8 +144,24 @@ export function firstDue(sql: Sql, after: DueCursor | null): number | null {
 }
 
 /** Updates this member's local due time for a lease. */
-export function setDue(sql: Sql, id: LeaseId, due: number): void {
-  sql.run('UPDATE lease SET due = ? WHERE id = +?', due, leaseBytes(id))
+export function setDue(sql: Sql, id: LeaseId, due: number, fixed: boolean): void {
+  sql.run('UPDATE lease SET due = ? WHERE id = +?', storedDue(due, fixed), leaseBytes(id))
+}
+
+/** Reports whether a lease seems to have more than its TTL left. */
+export function isDueTooLate({ due, ttl }: GrantedLease, now: number): boolean {
+  return due > now + ttl * 1000 + LEASE_SKEW_MS
+}
+
+/** Leaves one TTL to each fixed or ordinary lease that is due too late. Reads every lease. */
+export function capDueTimes(sql: Sql, fixed: boolean, now: number): void {
+  const start = storedDue(now, fixed)
+  sql.run(
+    'UPDATE lease SET due = ? + ttl * 1000 WHERE +due > ? + ttl * 1000 AND +due <= ?',
+    start,
+    start + LEASE_SKEW_MS,
+    storedRange(fixed)[1],
+  )
 }
 
 const KEYS_AFTER = `SELECT ${SHORT_KEY} FROM lease_key

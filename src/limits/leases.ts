@@ -37,3 +37,21 @@ export const LEASE_SLACK_MS = 4000
 
 /** The maximum backoff when a member has leases to expire and is retrying to find a leader. */
 export const LEASE_SEEK_BACKOFF_MAX_MS = 600_000
+
+/** How long after a fixed lease's deadline the first follower checks that there is a leader. */
+export const FIXED_LEASE_SLACK_MS = 1200
+
+/** How much later each further follower checks. An election must still fit into 5 seconds. */
+export const FIXED_LEASE_STAGGER_MS = 200
+
+/** How far a due time may exceed the lease's TTL from now. If exceeded: it is corrected. */
+export const LEASE_SKEW_MS = 1000
+
+/** How many leases of each kind a member checks for a due time from a fast clock when it starts. */
+export const LEASE_SWEEP_ROWS = 8
+
+/**
+ * How often a member records its clock while it writes due times. If the clock is set back by less
+ * than this during a restart, the member may not notice.
+ */
+export const LEASE_SWEEP_RECORD_MS = 300_000

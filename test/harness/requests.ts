@@ -106,6 +106,12 @@ export function compact(
   return call(Method.COMPACT, etcd.CompactionRequest, { revision, physical }, rest)
 }
 
+/** Builds the grant of a fixed lease. */
+export function grantFixed(id: number, ttl: number, metadata: CallMetadata = {}): ICall {
+  const request = { ID: id, TTL: ttl, quorateFixed: true }
+  return call(Method.LEASE_GRANT, etcd.LeaseGrantRequest, request, metadata)
+}
+
 /** Builds a lease grant call. If `id` is 0, the member chooses the ID. */
 export function grant(id: number, ttl: number, metadata: CallMetadata = {}): ICall {
   return call(Method.LEASE_GRANT, etcd.LeaseGrantRequest, { ID: id, TTL: ttl }, metadata)

@@ -191,7 +191,9 @@ export class CallDispatcher {
         this.#writeCalls.write(
           call,
           method,
-          method === Method.LEASE_GRANT ? prepareGrant(body, call) : body,
+          method === Method.LEASE_GRANT
+            ? prepareGrant(body, call, this.#engine.flags.format)
+            : body,
           reply,
         )
         return

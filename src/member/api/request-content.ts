@@ -52,6 +52,7 @@ function writeContent(request: EntryRequest): Content {
     case 'compaction':
       return [request.revision, request.physical]
     case 'leaseGrant':
+      // `fixed` is not listed, because a retry may pass through a release that drops it.
       return [request.id, request.ttl]
     case 'leaseRevoke':
       return [request.id]

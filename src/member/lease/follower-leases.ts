@@ -3,10 +3,11 @@
  * there is a leader when a lease is due.
  */
 import { AlarmType } from '../../etcd/maintenance.ts'
+import type { GrantedLease } from '../../lease/index.ts'
 import { LEASE_SEEK_BACKOFF_MAX_MS, LEASE_SLACK_MS } from '../../limits.ts'
 import { fromU64, toNumber } from '../../proto/int64.ts'
 import { type MemberId, NO_MEMBER } from '../../types.ts'
-import type { AppliedGrant, LeaseMessage, LeaseParts, LeaseRole } from './role.ts'
+import type { LeaseMessage, LeaseParts, LeaseRole } from './role.ts'
 import { lagAfterSleep } from './sleep-marker.ts'
 
 /**
@@ -57,8 +58,9 @@ export class FollowerLeases implements LeaseRole {
     this.#parts.host.peers.touch(leader)
   }
 
-  onGranted({ due }: AppliedGrant): void {
-    const { deadlines } = this.#parts.host
+  onGranted({ due }: GrantedLease): void {
+    const { deadlines, store } = this.#parts.host
+    store.sweepLeases(false, this.#parts.ports.clock.now(), 'write')
     const at = due + this.#slack
     if (at < (deadlines.get('lease') ?? Number.POSITIVE_INFINITY)) deadlines.set('lease', at)
   }

@@ -5,7 +5,7 @@
 import { INTERNAL_PRINCIPAL } from '../../auth/index.ts'
 import { encodeLeaseRevokeRequest } from '../../etcd/convert.ts'
 import { AlarmType } from '../../etcd/maintenance.ts'
-import { LeaseClock, Lessor } from '../../lease/index.ts'
+import { type GrantedLease, LeaseClock, Lessor } from '../../lease/index.ts'
 import {
   LEASE_ANNOUNCE_TICKS,
   LEASE_SLICE_ROWS,
@@ -17,7 +17,7 @@ import type { LeaseId, LogIndex, MemberId, RequestId, Term } from '../../types.t
 import { internalWrite } from '../proposal/pending-writes.ts'
 import type { LeaseResponse } from './requests.ts'
 import { LeaseResponses, type ReceivedLeaseRequest } from './responses.ts'
-import type { AppliedGrant, AppliedRevoke, LeaseMessage, LeaseParts, LeaseRole } from './role.ts'
+import type { AppliedRevoke, LeaseMessage, LeaseParts, LeaseRole } from './role.ts'
 import { lagAfterSleep } from './sleep-marker.ts'
 import { UnappliedChanges } from './unapplied-changes.ts'
 
@@ -47,6 +47,8 @@ export class LeaderLeases implements LeaseRole {
    * same grant, and its entry may be applied first.
    */
   readonly #revokes = new Set<RequestId>()
+  /** The fixed leases with a pending revocation, and the log indexes of their grants. */
+  readonly #expiringFixed = new Map<LeaseId, LogIndex>()
   /** The next due time announced to the peers, or null if no lease is due. */
   #announcedDue: number | null = null
   readonly #unannounced = new Set<MemberId>()
@@ -70,6 +72,7 @@ export class LeaderLeases implements LeaseRole {
       resumedFromSleep,
       max,
     })
+    this.#sweep()
     this.#announceToAll()
   }
 
@@ -149,6 +152,8 @@ export class LeaderLeases implements LeaseRole {
   onWake(): void {
     const { marker, ports } = this.#parts
     if (marker.value !== null) this.#clock.restart(lagAfterSleep(marker.value, ports.clock.now()))
+    // Otherwise, the due times of later leases would look overdue to the next term.
+    else if (this.#lessor.nextDeadline() === null) this.#clock.restart(Math.min(this.#clock.lag, 0))
   }
 
   /** Does nothing, since this member is the leader. */
@@ -186,11 +191,12 @@ export class LeaderLeases implements LeaseRole {
     }
   }
 
-  /** Sets the alarm for the next due lease. Runs at the end of each turn. */
-  setAlarm(): void {
+  /** Checks the due times that this turn wrote, and sets the alarm for the next due lease. */
+  endTurn(): void {
     const { host, ports } = this.#parts
     // The lease clock is stopped during sleep, so leave the alarm as it is.
     if (host.asleep) return
+    this.#sweep()
     const next = this.nextDue()
     // While the member is awake, overdue leases are expired on each tick. The alarm is only needed
     // when ticks have stopped.
@@ -209,8 +215,7 @@ export class LeaderLeases implements LeaseRole {
     if (next !== null) this.#parts.host.deadlines.set('lease', Math.max(next, now + 1))
   }
 
-  onGranted(grant: AppliedGrant): void {
-    this.#parts.marker.clear()
+  onGranted(grant: GrantedLease): void {
     this.#lessor.onGranted(grant, this.#clock.now())
   }
 
@@ -218,6 +223,7 @@ export class LeaderLeases implements LeaseRole {
   onRevoked({ request, id }: AppliedRevoke): void {
     this.#revokes.delete(request)
     this.#lessor.onRevoked(id)
+    this.#expiringFixed.delete(id)
     this.#hasCapacity = true
     this.#respondToAwaiting(id)
   }
@@ -225,8 +231,10 @@ export class LeaderLeases implements LeaseRole {
   /** Called when CORRUPT was raised while the revocation was pending. The lease still exists. */
   onRevokeRejected({ request, id, granted }: AppliedRevoke): void {
     this.#revokes.delete(request)
-    if (granted !== undefined && this.#lessor.onRevokeRejected(id, granted))
-      this.#respondToAwaiting(id)
+    if (granted === undefined) return
+    const isFixed = this.#expiringFixed.get(id) === granted
+    if (isFixed) this.#expiringFixed.delete(id)
+    if (isFixed || this.#lessor.onRevokeRejected(id, granted)) this.#respondToAwaiting(id)
   }
 
   /** Responds to the keepalives that were waiting on an expired lease. */
@@ -239,18 +247,31 @@ export class LeaderLeases implements LeaseRole {
 
   // ---- expiry ----
 
+  /** Revokes a batch of overdue fixed leases, unless the previous batch is still pending. */
+  expireFixed(): void {
+    if (this.#expiringFixed.size > 0) return
+    const { host, ports } = this.#parts
+    for (const { id, index } of host.store.dueFixedLeases(ports.clock.now(), MAX_EXPIRING)) {
+      this.#expiringFixed.set(id, index)
+      this.#revoke(id, index)
+    }
+  }
+
+  /** Grants write due times by the wall clock, and the lessor writes them by the lease clock. */
+  #sweep(): void {
+    this.#lessor.sweep(Math.max(this.#clock.now(), this.#parts.ports.clock.now()))
+  }
+
   #expire(): void {
     this.#hasCapacity = false
     if (this.#corrupt) return
     const now = this.#clock.now()
     const expired = this.#lessor.expire(now, MAX_EXPIRING - this.#lessor.expiring)
-    this.#parts.host.counters.leasesExpired += expired.length
     for (const { id, index } of expired) this.#revoke(id, index)
     // To keep memory bounded, load more rows only after all expired leases in memory have been
     // handled.
     if (expired.length > 0 || this.#lessor.expiring >= MAX_EXPIRING) return
     this.#lessor.loadDue(now, LEASE_SLICE_ROWS)
-    this.#lessor.sweep(now, LEASE_SLICE_ROWS)
   }
 
   #revoke(id: LeaseId, granted: LogIndex): void {
@@ -263,8 +284,9 @@ export class LeaderLeases implements LeaseRole {
       principal: INTERNAL_PRINCIPAL,
       deadline: Number.POSITIVE_INFINITY,
     })
+    host.counters.leasesExpired++
     this.#revokes.add(write.id)
-    // History needs the wall clock. The lease clock falls behind while there are no leases.
+    // History needs the wall clock. The lease clock ignores its jumps.
     host.writes.addInternal({ ...write, time: ports.clock.now() })
   }
 
@@ -311,9 +333,24 @@ export class LeaderLeases implements LeaseRole {
     }
     const lease = host.store.lease(request.id)
     if (lease === null) this.#respond(request, 0, 0)
+    else if (lease.fixed) this.#serveFixed(request, lease)
     else if (!request.renew) this.#respond(request, lease.ttl, lessor.remaining(lease, now))
     else if (lessor.renew(lease, now)) this.#onRenewed(request, lease.ttl)
-    else if (this.#corrupt && !lessor.isExpiring(request.id)) {
+    else this.#awaitRevoke(request, lessor.isExpiring(request.id))
+  }
+
+  #serveFixed(request: ReceivedLeaseRequest, { id, ttl, due }: GrantedLease): void {
+    const isExpiring = this.#expiringFixed.has(id)
+    const remaining = Math.min(due - this.#parts.ports.clock.now(), isExpiring ? 0 : ttl * 1000)
+    if (!request.renew) this.#respond(request, ttl, remaining)
+    else if (remaining <= 0) this.#awaitRevoke(request, isExpiring)
+    // A TTL of 0 would mean that the lease is gone.
+    else this.#respond(request, Math.max(1, Math.floor(remaining / 1000)), remaining)
+  }
+
+  /** Holds the keepalive of an expired lease until the outcome of its revocation is known. */
+  #awaitRevoke(request: ReceivedLeaseRequest, isExpiring: boolean): void {
+    if (this.#corrupt && !isExpiring) {
       // The revocation may be days away. etcd would make the caller wait for it.
       this.#respond(request, 0, 0)
     } else {

@@ -4,11 +4,13 @@
  * Followers forward requests to the leader, and their alarms ensure that leases expire even if
  * there is no traffic (follower-leases.ts). See docs/internals/leases.md.
  */
+import { isDueTooLate } from '../../lease/index.ts'
 import { MAX_RENEWED } from '../../limits.ts'
 import type { ApplyOutcome, WriteRequest } from '../../mvcc/index.ts'
 import { toNumber, toU64 } from '../../proto/int64.ts'
 import { Role } from '../../raft/index.ts'
 import {
+  type LeaseId,
   type LogIndex,
   logIndex,
   type MemberId,
@@ -17,6 +19,7 @@ import {
   revision,
 } from '../../types.ts'
 import type { WakeReason } from '../turn/awake-reason.ts'
+import { FixedLeases } from './fixed-leases.ts'
 import { FollowerLeases } from './follower-leases.ts'
 import { LeaderLeases } from './leader-leases.ts'
 import { type LeaseCall, LeaseRequests } from './requests.ts'
@@ -31,6 +34,7 @@ export class Leases {
   readonly #parts: LeaseParts
   readonly #max: number
   readonly #requests = new LeaseRequests()
+  readonly #fixed: FixedLeases
   /** The behavior for this member's current Raft role. */
   #role: LeaseRole
   /** The same object as `#role` while this member is the leader, otherwise null. */
@@ -43,6 +47,7 @@ export class Leases {
     this.#host = host
     this.#max = max
     this.#parts = { host, ports, requests: this.#requests, marker: new SleepMarker(ports.sql) }
+    this.#fixed = new FixedLeases(this.#parts)
     host.deadlines.register('lease', (now) => this.#onAlarm(now))
     const follower = new FollowerLeases(this.#parts)
     follower.onBoot()
@@ -51,7 +56,7 @@ export class Leases {
 
   /** Whether a lease is due or a request is pending. */
   get busy(): boolean {
-    return this.#requests.size > 0 || this.#role.busy
+    return this.#requests.size > 0 || this.#role.busy || this.#fixed.busy
   }
 
   wakeReason(): WakeReason | null {
@@ -99,6 +104,15 @@ export class Leases {
    */
   onLeaderContact(): void {
     this.#role.onLeaderContact()
+    this.#fixed.onLeaderContact()
+  }
+
+  /** Called once a snapshot is installed. Its due times come from another member's clock. */
+  onSnapshot(): void {
+    const { host, ports, marker } = this.#parts
+    marker.clear()
+    host.store.sweepLeases(false, ports.clock.now(), 'start')
+    this.#fixed.onSnapshot()
   }
 
   /**
@@ -115,6 +129,7 @@ export class Leases {
   /** Called at the start of each turn and whenever the leader may have changed. */
   followLeader(): void {
     this.#syncRole()
+    if (this.#fixed.isDue) this.#leaderLeases?.expireFixed()
     this.#leaderLeases?.expireDue()
     if (this.#requests.unsent && this.#leader !== NO_MEMBER) this.#role.sendRequests(this.#leader)
   }
@@ -128,7 +143,8 @@ export class Leases {
     const renewalsOnly = store.pendingJob !== null
     this.#leaderLeases?.serveConfirmed(renewalsOnly)
     this.#requests.serve(store.appliedIndex, renewalsOnly)
-    this.#leaderLeases?.setAlarm()
+    this.#leaderLeases?.endTurn()
+    this.#fixed.endTurn()
   }
 
   tick(now: number, tick: number): void {
@@ -147,16 +163,33 @@ export class Leases {
   ): void {
     const { counters } = this.#host
     const done = outcome.error === null
-    if (request.kind === 'leaseGrant' && done) {
-      counters.leasesGranted++
-      const { id, ttl, time = 0, fixed = false } = request
-      this.#role.onGranted({ id, ttl, due: time + ttl * 1000, index, fixed })
-    } else if (request.kind === 'leaseRevoke') {
+    if (request.kind === 'leaseGrant' && done) this.#onGranted(request.id, index)
+    else if (request.kind === 'leaseRevoke') {
       const revoke = { ...request, request: requestId }
       if (done) {
         counters.leasesRevoked++
+        this.#fixed.onRevoked(request.id)
         this.#leaderLeases?.onRevoked(revoke)
       } else this.#leaderLeases?.onRevokeRejected(revoke)
+    }
+  }
+
+  /** Starts to track the lease that the entry at `index` has granted. */
+  #onGranted(id: LeaseId, index: LogIndex): void {
+    const { host, ports, marker } = this.#parts
+    host.counters.leasesGranted++
+    let lease = host.store.lease(id)
+    // A later entry of the same turn has revoked it.
+    if (lease?.index !== index) return
+    const now = ports.clock.now()
+    if (isDueTooLate(lease, now)) {
+      lease = { ...lease, due: now + lease.ttl * 1000 }
+      host.store.setLeaseDue(id, lease.due, lease.fixed)
+    }
+    if (lease.fixed) this.#fixed.onGranted(lease)
+    else {
+      marker.clear()
+      this.#role.onGranted(lease)
     }
   }
 
@@ -177,7 +210,7 @@ export class Leases {
     if (leader === this.#leader) return
     this.#leader = leader
     if (leader === NO_MEMBER) return
-    this.#role.onLeaderContact()
+    this.onLeaderContact()
     this.#requests.retryAll()
     if (leader !== identity.id) this.#parts.marker.clear()
   }
@@ -213,6 +246,7 @@ export class Leases {
   beforeAlarm(now: number): void {
     const { deadlines } = this.#host
     if (deadlines.get('lease') === null) deadlines.set('lease', Math.floor(now))
+    this.#fixed.onAlarm(now)
   }
 
   #onAlarm(now: number): void {

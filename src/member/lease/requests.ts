@@ -6,7 +6,10 @@ import { isPastDeadline } from '../turn/caller-deadline.ts'
 
 /** The leader's response to a lease request. */
 export interface LeaseResponse {
-  /** The granted TTL in seconds, or 0 if the lease does not exist. */
+  /**
+   * The granted TTL in seconds, or 0 if the lease does not exist. For the keepalive of a fixed
+   * lease, the seconds that it has left.
+   */
   readonly ttl: number
   /** In milliseconds. Negative if the lease has expired but has not been revoked yet. */
   readonly remaining: number

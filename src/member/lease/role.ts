@@ -2,6 +2,7 @@
  * The interface shared by the two lease roles. The leader expires leases. Followers forward
  * requests to it and check that it is still there when a lease is due.
  */
+import type { GrantedLease } from '../../lease/index.ts'
 import type { Store } from '../../mvcc/index.ts'
 import type { Ports } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
@@ -53,17 +54,6 @@ export interface LeaseParts {
   readonly marker: SleepMarker
 }
 
-/** An applied grant. */
-export interface AppliedGrant {
-  readonly id: LeaseId
-  /** In seconds. */
-  readonly ttl: number
-  /** When the lease expires according to the proposer's clock, in milliseconds since the epoch. */
-  readonly due: number
-  readonly fixed: boolean
-  readonly index: LogIndex
-}
-
 /** A revocation that was applied or rejected. */
 export interface AppliedRevoke {
   readonly request: RequestId
@@ -85,7 +75,8 @@ export interface LeaseRole {
   onLeaderContact(): void
   /** Sends this member's pending requests to `leader`. */
   sendRequests(leader: MemberId): void
-  onGranted(grant: AppliedGrant): void
+  /** Called when the grant of an ordinary lease is applied. */
+  onGranted(grant: GrantedLease): void
   /** Returns the lease message for the next batch to `to`, or null if there is none. */
   messageFor(to: MemberId, leader: MemberId, tick: number): LeaseMessage | null
   /**

@@ -35,6 +35,7 @@ export interface CatchUpHost {
   readonly peers: Peers
   readonly roster: Roster
   readonly writes: { onSnapshot(store: Store): void }
+  readonly leases: { onSnapshot(): void }
   readonly membership: Membership
   readonly flags: Flags
   readonly schemas: { readonly listing: { invalidate(): void } }
@@ -220,6 +221,7 @@ export class CatchUp {
     this.#wantsSnapshot = false
     this.#applier.skipTo(snapshot.index)
     this.#host.writes.onSnapshot(store)
+    this.#host.leases.onSnapshot()
     if (snapshot.index > commit) {
       raft.step(m)
       const behind = raft.status().commit < snapshot.index

@@ -20,6 +20,7 @@ const FURTHEST_MS = 10 * 365 * 86_400_000
 /** The kinds of scheduled work. */
 export type DeadlineKind =
   | 'lease'
+  | 'fixedLease'
   | 'progress'
   | 'compaction'
   | 'corruption'

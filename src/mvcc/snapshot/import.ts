@@ -28,6 +28,7 @@ import {
   type ImportRow,
   removeImport,
   removeJob,
+  removeSweepTimes,
   writeCompact,
   writeImport,
 } from '../tables/meta.ts'
@@ -207,6 +208,7 @@ function finish(store: StoreState, state: ImportRow): void {
   if (exports.size > 0)
     for (const lease of listUnstaged(sql)) for (const hold of exports) hold.leaseRevoked(lease)
   installStagedLeases(sql)
+  removeSweepTimes(sql)
   commitStagedAuth(sql)
   const { compacted, fromRevision, unpurged, revision: current, index } = state.header
   if (fromRevision === 0) {

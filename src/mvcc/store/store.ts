@@ -7,8 +7,10 @@ import {
   type GrantedLease,
   type LeaseKeys,
   listDue,
+  listFirst,
   listKeys,
   listLeases,
+  type SweepCause,
   setDue,
 } from '../../lease/index.ts'
 import { REQUEST_WINDOW_ENTRIES, TWO_STATES_BYTES } from '../../limits.ts'
@@ -60,6 +62,7 @@ import { type Batch, SlicedWrite } from '../write/batch.ts'
 import { readTxnJob, recoverJob, responseJob } from '../write/response.ts'
 import { dryRunJob } from '../write/rollback.ts'
 import { StateManager } from './active-state.ts'
+import { sweepLeases } from './lease-sweep.ts'
 
 export interface StoreOptions {
   /**
@@ -398,21 +401,31 @@ export class Store {
   }
 
   /**
-   * Returns up to `limit` leases after `after` that are due by `upTo` (milliseconds since the
-   * epoch), ordered by due time and ID.
+   * Returns up to `limit` ordinary leases after `after` that are due by `upTo` (milliseconds since
+   * the epoch), ordered by due time and ID.
    */
   dueLeases(after: DueCursor | null, upTo: number, limit: number): GrantedLease[] {
     return listDue(this.#state.sql, after, upTo, limit)
   }
 
-  /** Returns the due time of the first lease after `after`, or null if there is none. */
+  /** Returns the first `limit` fixed leases whose deadlines are at or before `upTo`. */
+  dueFixedLeases(upTo: number, limit: number): GrantedLease[] {
+    return listFirst(this.#state.sql, true, upTo, limit)
+  }
+
+  /** Runs {@link sweepLeases} in the caller's transaction. */
+  sweepLeases(fixed: boolean, now: number, cause: SweepCause): boolean {
+    return sweepLeases(this.#state.sql, fixed, now, cause)
+  }
+
+  /** Returns the due time of the first ordinary lease after `after`, or null if there is none. */
   firstDue(after: DueCursor | null): number | null {
     return firstDue(this.#state.sql, after)
   }
 
   /** Stores this member's local due time for a lease, in the caller's transaction. */
-  setLeaseDue(id: LeaseId, due: number): void {
-    setDue(this.#state.sql, id, due)
+  setLeaseDue(id: LeaseId, due: number, fixed = false): void {
+    setDue(this.#state.sql, id, due, fixed)
   }
 
   /** Returns up to `limit` of a lease's keys after `after`, in byte order. */

@@ -1,6 +1,6 @@
 /**
- * The store's metadata rows: the format, the compaction state, the unfinished entry and the
- * incoming snapshot.
+ * The store's metadata rows: the format, the compaction state, the unfinished entry, the
+ * incoming snapshot and the lease sweeps.
  */
 
 import { blob, firstRow } from '../../base/sql.ts'
@@ -175,4 +175,20 @@ export function writeImport(sql: Sql, state: ImportRow): void {
 
 export function removeImport(sql: Sql): void {
   remove(sql, 'import')
+}
+
+const sweepRow = (fixed: boolean): string => (fixed ? 'fixed lease sweep' : 'lease sweep')
+
+/** Returns a time at which no due time of this kind of lease was too late, or null if unknown. */
+export function readSweepTime(sql: Sql, fixed: boolean): number | null {
+  const data = read(sql, sweepRow(fixed))
+  return data === null ? null : toNumber(wire.LeaseSweep.decode(data).time)
+}
+
+export function writeSweepTime(sql: Sql, fixed: boolean, time: number): void {
+  write(sql, sweepRow(fixed), wire.LeaseSweep.encode({ time }).finish())
+}
+
+export function removeSweepTimes(sql: Sql): void {
+  for (const fixed of [false, true]) remove(sql, sweepRow(fixed))
 }

@@ -1137,6 +1137,63 @@ export namespace quorate {
         }
 
         /**
+         * Properties of a LeaseSweep.
+         * @deprecated Use quorate.storage.LeaseSweep.$Properties instead.
+         */
+        interface ILeaseSweep extends quorate.storage.LeaseSweep.$Properties {
+        }
+
+        /** Represents a LeaseSweep. */
+        class LeaseSweep {
+
+            /**
+             * Constructs a new LeaseSweep.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: quorate.storage.LeaseSweep.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LeaseSweep time. */
+            time: (number|Long);
+
+            /**
+             * Encodes the specified LeaseSweep message. Does not implicitly {@link quorate.storage.LeaseSweep.verify|verify} messages.
+             * @param message LeaseSweep message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: quorate.storage.LeaseSweep.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LeaseSweep message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {quorate.storage.LeaseSweep & quorate.storage.LeaseSweep.$Shape} LeaseSweep
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.storage.LeaseSweep & quorate.storage.LeaseSweep.$Shape;
+        }
+
+        namespace LeaseSweep {
+
+            /** Properties of a LeaseSweep. */
+            interface $Properties {
+
+                /** LeaseSweep time */
+                time?: (number|Long|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LeaseSweep. */
+            type $Shape = quorate.storage.LeaseSweep.$Properties;
+        }
+
+        /**
          * Properties of a SnapshotLease.
          * @deprecated Use quorate.storage.SnapshotLease.$Properties instead.
          */

@@ -3053,6 +3053,142 @@ export const quorate = $root.quorate = (() => {
             return SnapshotRow;
         })();
 
+        storage.LeaseSweep = (function() {
+
+            /**
+             * Properties of a LeaseSweep.
+             * @typedef {Object} quorate.storage.LeaseSweep.$Properties
+             * @property {number|Long|null} [time] LeaseSweep time
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a LeaseSweep.
+             * @memberof quorate.storage
+             * @interface ILeaseSweep
+             * @augments quorate.storage.LeaseSweep.$Properties
+             * @deprecated Use quorate.storage.LeaseSweep.$Properties instead.
+             */
+
+            /**
+             * Shape of a LeaseSweep.
+             * @typedef {quorate.storage.LeaseSweep.$Properties} quorate.storage.LeaseSweep.$Shape
+             */
+
+            /**
+             * Constructs a new LeaseSweep.
+             * @memberof quorate.storage
+             * @classdesc Represents a LeaseSweep.
+             * @constructor
+             * @param {quorate.storage.LeaseSweep.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const LeaseSweep = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * LeaseSweep time.
+             * @member {number|Long} time
+             * @memberof quorate.storage.LeaseSweep
+             * @instance
+             */
+            LeaseSweep.prototype.time = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified LeaseSweep message. Does not implicitly {@link quorate.storage.LeaseSweep.verify|verify} messages.
+             * @function encode
+             * @memberof quorate.storage.LeaseSweep
+             * @static
+             * @param {quorate.storage.LeaseSweep.$Properties} message LeaseSweep message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            LeaseSweep.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.time != null && $Object.hasOwnProperty.call(message, "time") && (typeof message.time === "object" ? message.time.low || message.time.high : message.time !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.time);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a LeaseSweep message from the specified reader or buffer.
+             * @function decode
+             * @memberof quorate.storage.LeaseSweep
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {quorate.storage.LeaseSweep & quorate.storage.LeaseSweep.$Shape} LeaseSweep
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            LeaseSweep.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.quorate.storage.LeaseSweep();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.time = value;
+                            else
+                                delete message.time;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return LeaseSweep;
+        })();
+
         storage.SnapshotLease = (function() {
 
             /**
