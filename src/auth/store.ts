@@ -80,7 +80,16 @@ export class Auth {
   reload(): void {
     this.#state = readState(this.#sql)
     this.#cache.clear()
-    this.#tokens.reload()
+    this.#tokens.count = null
+  }
+
+  /** The number of tokens, or null if unknown. The store saves it and sets it after a restart. */
+  get tokenCount(): number | null {
+    return this.#tokens.count
+  }
+
+  set tokenCount(count: number | null) {
+    this.#tokens.count = count
   }
 
   get enabled(): boolean {

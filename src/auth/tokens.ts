@@ -13,17 +13,12 @@ export class TokenStore {
   readonly #sql: Sql
   readonly #isValidFor: (index: LogIndex, user: string) => boolean
   /** Null until the tokens are first counted. */
-  #count: number | null = null
+  count: number | null = null
 
   /** `isValidFor` reports whether a token issued at `index` is still valid for the user. */
   constructor(sql: Sql, isValidFor: (index: LogIndex, user: string) => boolean) {
     this.#sql = sql
     this.#isValidFor = isValidFor
-  }
-
-  /** Discards cached state after the rows have been replaced. */
-  reload(): void {
-    this.#count = null
   }
 
   /** Returns the user and expiry of a token, or null if it is invalid. */
@@ -48,7 +43,7 @@ export class TokenStore {
   issue(op: AuthOp & { kind: 'authenticate' }, index: LogIndex): void {
     this.#sweep(op.now)
     writeToken(this.#sql, index, { user: op.name, secret: op.secret, expires: op.expires }, null)
-    if (this.#count !== null) this.#count++
+    if (this.count !== null) this.count++
   }
 
   /**
@@ -68,13 +63,13 @@ export class TokenStore {
    * from the users that have the most.
    */
   #sweep(now: number): void {
-    this.#count ??= countTokens(this.#sql)
-    this.#count -= removeExpiredTokens(
+    this.count ??= countTokens(this.#sql)
+    this.count -= removeExpiredTokens(
       this.#sql,
       Math.max(0, now - TOKEN_SKEW_MS),
       TOKEN_SWEEP_BATCH,
     )
-    if (this.#count >= MAX_TOKENS) this.#count -= evictTokens(this.#sql, TOKEN_SWEEP_BATCH)
+    if (this.count >= MAX_TOKENS) this.count -= evictTokens(this.#sql, TOKEN_SWEEP_BATCH)
   }
 }
 

@@ -57,6 +57,12 @@ export const SLEEP_ENTRIES = 32
 export const SLEEP_BYTES = 64 * KiB
 
 /**
+ * The maximum number of rows that replaying a sleeping member's unflushed transactions and deletes
+ * may visit. If exceeded: the member flushes before it sleeps.
+ */
+export const SLEEP_ROWS = 96
+
+/**
  * How long a leader that woke the cluster may defer the first entry of its term. This is longer
  * than a read keeps the members awake.
  */

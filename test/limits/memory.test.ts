@@ -23,7 +23,8 @@ const OVERDRAFT = {
   UNWRITTEN_BYTES: storeLimits.UNWRITTEN_BYTES,
   // The entry that is being applied is either a request's own data or a rollback's plan.
   MAX_ROLLBACK_BYTES: Math.max(limits.MAX_REQUEST_BYTES, limits.MAX_ROLLBACK_BYTES),
-  REQUEST_WINDOW_ENTRIES: 2 * limits.REQUEST_WINDOW_ENTRIES * storeLimits.REQUEST_ENTRY_BYTES,
+  // The saved segments hold up to two windows, and a record takes 90 bytes with its spare capacity.
+  REQUEST_WINDOW_ENTRIES: 2 * limits.REQUEST_WINDOW_ENTRIES * 90,
   MAX_ROLLOUT_BYTES: limits.MAX_ROLLOUTS * limits.MAX_ROLLOUT_BYTES,
   // A candidate keeps forwarded writes, and a leader queues appends. No member is both. The last
   // term is for all read replicas together.
@@ -72,7 +73,6 @@ const IN_THE_BUDGET: readonly Name[] = [
   'MAX_UNCOMMITTED_BYTES',
   'MAX_WATCH_KEY_BYTES',
   'PAGE_BYTES',
-  'REQUEST_ENTRY_BYTES',
   'RESTORE_BLOCK_BYTES',
   'RESTORE_CHUNK_BYTES',
   'RESTORE_MEMORY_BYTES',

@@ -4,7 +4,7 @@ import { CompareResult, CompareTarget, SortOrder, SortTarget } from '../../src/m
 import type { LeaseId, Revision } from '../../src/types.ts'
 import { storedVersions } from '../harness/versions.ts'
 import { compaction, del, grant, put, range, txn } from './requests.ts'
-import { finish, NOW, TestDb } from './test-db.ts'
+import { finish, NOW, requestIdOf, TestDb } from './test-db.ts'
 
 function entriesOf(requests: readonly WriteRequest[]) {
   return requests.map((request) => ({ request, id: 'ab'.repeat(16) as never }))
@@ -226,6 +226,7 @@ describe('statements run and rows read', () => {
       [],
       Array.from({ length: 100 }, (_, i) => put(`k/${i}`, '1')),
     )
+    db.store.recent(requestIdOf(0)) // Loads the deduplication window.
     expect(statements(db, () => db.applyAll(entriesOf([all]), 1))).toBe(1)
   })
 

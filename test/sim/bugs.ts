@@ -202,7 +202,21 @@ export const BUGS: readonly Bug[] = [
     100,
     'member/apply/applier.ts',
     '? null : this.#store.recent(id)',
-    '? null : this.#store.recent(id.slice(1) as RequestId)',
+    '? null : this.#store.recent(id.slice(2) as RequestId)',
+  ),
+  bug(
+    'save only the newest request IDs of a segment',
+    300,
+    'mvcc/state/request-window.ts',
+    'this.#records.after(segment.after)',
+    'this.#records.after(applied - 1)',
+  ),
+  bug(
+    'overwrite saved request IDs that are still in the window',
+    300,
+    'mvcc/state/request-window.ts',
+    'oldest.upTo <= expired',
+    'oldest.upTo <= upTo',
   ),
   bug(
     'apply an entry twice after a restart',
@@ -245,8 +259,8 @@ export const BUGS: readonly Bug[] = [
     'lose request IDs in a snapshot',
     400,
     'mvcc/snapshot/export.ts',
-    'revisionBefore(first), entries, keys)',
-    'revisionBefore(first), entries.map((e) => ({ ...e, requestId: EMPTY })), keys)',
+    'revisionBefore(first), entries, { keys })',
+    'revisionBefore(first), entries.map((e) => ({ ...e, requestId: EMPTY })), { keys })',
   ),
   bug(
     'skip a row when resuming a snapshot',

@@ -82,6 +82,8 @@ export function applyLimits(l: Limits): void {
     BULK_DELETE_KEYS: l.longChanges,
     RECENT_DELETES: l.recentDeletes,
     TRIM_EVERY: 4,
+    UNSAVED_HISTORY_ROWS: 4,
+    SEGMENT_ENTRIES: 24,
     CHANGES_LINKED_KEYS: 8,
     CHANGES_SCANNED_ROWS: 4,
     BACKUP_PAGE_LEASES: l.backupLeases,

@@ -3,7 +3,7 @@
  * and which leader it contacts on waking. The timing is decided in member/sleep/sleep-protocol.ts.
  */
 
-import { FIRST_ENTRY_TICKS, SLEEP_BYTES, SLEEP_ENTRIES } from '../../limits.ts'
+import { FIRST_ENTRY_TICKS, SLEEP_BYTES, SLEEP_ENTRIES, SLEEP_ROWS } from '../../limits.ts'
 import type { Store } from '../../mvcc/index.ts'
 import { type Ports, TIMED_OUT } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
@@ -333,7 +333,7 @@ export class Sleeper {
     raft.sleep()
     // Skip the flush if only a few entries are unwritten. The next incarnation replays them from
     // the log.
-    if (!store.isUnwrittenWithin(SLEEP_ENTRIES, SLEEP_BYTES)) store.flush()
+    if (!store.isUnwrittenWithin(SLEEP_ENTRIES, SLEEP_BYTES, SLEEP_ROWS)) store.flush()
     physical.beforeSleep()
     const isNew = leader !== NO_MEMBER && leader !== this.#lastLeader
     if (isNew) this.#lastLeader = leader

@@ -18,9 +18,9 @@ import type { Sql } from '../../ports.ts'
 import { following, type LogIndex, logIndex, type Term, term } from '../../types.ts'
 
 /** The number of upcoming slots whose last index is prefetched in one query. */
-const LOOK_AHEAD = 64
+const LOOK_AHEAD = 32
 /** The number of rows sampled to estimate the size of a lap. */
-const SAMPLED_ROWS = 65
+const SAMPLED_ROWS = 33
 
 /** A lap is full when it reaches either of these limits. */
 export interface LapLimits {
@@ -63,6 +63,8 @@ export class LogSlots {
   #dummy: LogIndex
   /** The prefetched last indexes of `slot` and the slots after it. */
   #ahead: { slot: number; readonly last: LogIndex[] } | null = null
+  /** The slot that `readRow` returned last. */
+  #lastRead = -1
 
   constructor(sql: Sql, limits: LapLimits) {
     this.#sql = sql
@@ -223,11 +225,19 @@ export class LogSlots {
     const current = index >= this.#lapFirst
     let lo = current ? 0 : this.#head + 1
     let hi = current ? this.#head : this.#end
+    // Rows are usually read in order, so try the next one before searching.
+    const next = ++this.#lastRead
+    if (next >= lo && next <= hi) {
+      const text = 'SELECT data FROM log WHERE slot = +? AND +? BETWEEN first AND last'
+      const row = firstRow(this.#sql.query(text, next, index))
+      if (row !== null) return blob(row[0])
+    }
     while (lo < hi) {
       const mid = (lo + hi) >>> 1
       if (this.#slotInUse(mid).last >= index) hi = mid
       else lo = mid + 1
     }
+    this.#lastRead = lo
     const row = firstRow(this.#sql.query('SELECT data FROM log WHERE slot = +?', lo))
     invariant(row !== null, 'a log slot in use must have a row')
     return blob(row[0])

@@ -19,8 +19,8 @@ import {
   decodeEntries,
   type EntryRecord,
   encodeEntries,
-  keysAfter,
   revisionBefore,
+  totalsAfter,
 } from '../tables/entries.ts'
 import {
   BEFORE_ALL,
@@ -288,7 +288,7 @@ class RowMerger {
       const entries =
         first === undefined
           ? null
-          : encodeEntries(revisionBefore(first), this.#entries, keysAfter(end.entries))
+          : encodeEntries(revisionBefore(first), this.#entries, totalsAfter(end.entries))
       // The newest row records the applied index, so it is kept even if it is otherwise empty.
       if (versions.length > 0 || entries !== null || end.idx === writtenIndex)
         replaceRow(sql, end.key, {

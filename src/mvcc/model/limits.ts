@@ -78,8 +78,13 @@ export const COUNTS_SHARED = 32
  */
 export const KEY_CACHE_BYTES = 16 * KiB * KiB
 export const MAX_CACHED_KEY_BYTES = 128
-/** The approximate memory used by one entry in the deduplication window, in bytes. */
-export const REQUEST_ENTRY_BYTES = 150
+/**
+ * The deduplication window is saved, in one row, after this many history rows. A restart reads the
+ * rows since the last save.
+ */
+export const UNSAVED_HISTORY_ROWS = 64
+/** A saved segment of the window is extended until it covers this many entries. */
+export const SEGMENT_ENTRIES = 1024
 /**
  * A write that changes more keys than this may take several turns to apply on some members. For
  * that reason, no member makes such a write visible until every member has received it. This

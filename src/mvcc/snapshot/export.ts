@@ -237,7 +237,7 @@ export class Exporter implements Export, ExportHold {
       const versions = concat(sent.map(({ encoded }) => encoded))
       const keys = entries.at(-1)?.index === index ? this.#keys : null
       const encoded =
-        first === undefined ? EMPTY : encodeEntries(revisionBefore(first), entries, keys)
+        first === undefined ? EMPTY : encodeEntries(revisionBefore(first), entries, { keys })
       const rev = lower(row.key.rev, revision)
       const last = sent.at(-1)
       chunk.message.rows.push({

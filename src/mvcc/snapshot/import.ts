@@ -28,6 +28,7 @@ import {
   type ImportRow,
   removeImport,
   removeJob,
+  removeSegments,
   removeSweepTimes,
   writeCompact,
   writeImport,
@@ -324,5 +325,6 @@ function wipe(store: StoreState, rowBudget: number): boolean {
     }
     sql.run(table.all)
   }
+  removeSegments(sql)
   return true
 }

@@ -1,7 +1,7 @@
 import type { Sql } from '../../ports.ts'
 import type { Revision } from '../../types.ts'
 import { ENTRIES_PER_ROW } from '../model/limits.ts'
-import { decodeEntries, encodeEntries, keysAfter, revisionBefore } from '../tables/entries.ts'
+import { decodeEntries, encodeEntries, revisionBefore, totalsAfter } from '../tables/entries.ts'
 import type { HistoryEnd } from '../tables/history-end.ts'
 import { takeEntryRows } from '../tables/history-table.ts'
 
@@ -25,11 +25,11 @@ export function packEntries(
     const group = entries.splice(0, ENTRIES_PER_ROW)
     const [first] = group
     const isLast = entries.length === 0
-    const keys = isLast ? keysAfter(last.entries) : null
+    const totals = isLast ? totalsAfter(last.entries) : {}
     history.add(revision, {
       sub: 0,
       idx: isLast ? last.idx : (group.at(-1)?.index ?? last.idx),
-      entries: first === undefined ? null : encodeEntries(revisionBefore(first), group, keys),
+      entries: first === undefined ? null : encodeEntries(revisionBefore(first), group, totals),
       versions: null,
     })
   } while (entries.length > 0)

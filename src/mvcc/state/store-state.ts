@@ -21,7 +21,7 @@ import {
   UNWRITTEN_ROWS,
 } from '../model/limits.ts'
 import type { AppliedBatch } from '../model/types.ts'
-import { AppliedEntries, keysAfter } from '../tables/entries.ts'
+import { AppliedEntries, totalsAfter } from '../tables/entries.ts'
 import { HistoryEnd } from '../tables/history-end.ts'
 import { newestRow, rowAt } from '../tables/history-table.ts'
 import { LiveKeys } from '../tables/live-keys.ts'
@@ -143,7 +143,7 @@ export class StoreState implements ScanSource {
     this.versions = new Versions(sql, this)
     this.writer = new VersionWriter(this)
     this.auth = new Auth(sql)
-    this.window = new RequestWindow(sql, requestWindow)
+    this.window = new RequestWindow(sql, this.history, requestWindow)
     this.compact = readCompact(sql)
     this.job = readJob(sql)
     this.importing = readImport(sql)
@@ -172,14 +172,17 @@ export class StoreState implements ScanSource {
     if (row === null) return
     this.revision = row.key.rev
     this.appliedIndex = row.idx
-    this.keys = keysAfter(rowAt(this.sql, row.key).entries)
+    const { keys, tokens } = totalsAfter(rowAt(this.sql, row.key).entries)
+    this.keys = keys
+    this.auth.tokenCount = tokens
   }
 
   /** Writes buffered changes to the tables. The changes of an unfinished entry are written last. */
   flush(): void {
     const { versions, entries, revision, appliedIndex } = this
     if (!versions.unwritten && entries.isEmpty) return
-    versions.flushHistory(revision, appliedIndex, entries.take(this.keys))
+    const totals = { keys: this.keys, tokens: this.auth.tokenCount }
+    versions.flushHistory(revision, appliedIndex, entries.take(totals))
     if (this.history.rows >= PACKED_FROM_ROWS) {
       // Close all exports. An export resumes after the last row that it read, and would miss
       // entries that repacking moves into earlier rows.
@@ -192,7 +195,7 @@ export class StoreState implements ScanSource {
       this.wroteRows = true
     }
     versions.flushKeys()
-    this.window.markFlushed()
+    this.window.save(appliedIndex)
     this.writtenIndex = appliedIndex
     this.unwrittenRows = 0
   }
@@ -200,11 +203,12 @@ export class StoreState implements ScanSource {
   /** Whether the buffered changes have reached a flush threshold. */
   get shouldFlush(): boolean {
     if (this.versions.shouldFlush || this.unwrittenRows >= UNWRITTEN_ROWS) return true
-    return this.entries.count >= UNWRITTEN_ENTRIES
+    return this.entries.count >= UNWRITTEN_ENTRIES || this.window.shouldSave
   }
 
-  /** Reports whether the unflushed data is within both the `entries` and `bytes` limits. */
-  isUnwrittenWithin(entries: number, bytes: number): boolean {
+  /** Reports whether the unflushed data is within all three limits. */
+  isUnwrittenWithin(entries: number, bytes: number, rows: number): boolean {
+    if (this.unwrittenRows > rows) return false
     return this.entries.count <= entries && this.versions.unwrittenBytes <= bytes
   }
 
@@ -341,7 +345,7 @@ export class StoreState implements ScanSource {
     for (const hold of this.exports) hold.close()
     // The tables now belong to the new state, so discard the buffered changes.
     this.versions.reset()
-    this.entries.take(null)
+    this.entries.take()
   }
 
   /** Takes over the listeners and pins of the state that this one replaces. */

@@ -135,10 +135,10 @@ export class Store {
 
   /**
    * Reports whether the unflushed data is within the given limits. `bytes` limits the total size of
-   * keys and values.
+   * keys and values, and `rows` the rows that transactions and deletes have visited.
    */
-  isUnwrittenWithin(entries: number, bytes: number): boolean {
-    return this.#state.isUnwrittenWithin(entries, bytes)
+  isUnwrittenWithin(entries: number, bytes: number, rows: number): boolean {
+    return this.#state.isUnwrittenWithin(entries, bytes, rows)
   }
 
   /** Roughly how many bytes `clearCache` would free. */

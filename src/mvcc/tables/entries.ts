@@ -2,7 +2,7 @@
  * Records of applied log entries. They are stored in `history` rows and used to deduplicate
  * retries.
  */
-import { bytesOfHex } from '../../base/hex.ts'
+import { EMPTY } from '../../base/bytes.ts'
 import { blob } from '../../base/sql.ts'
 import type { SqlValue } from '../../ports.ts'
 import { quorate } from '../../proto/generated/storage.js'
@@ -12,14 +12,12 @@ import {
   type LogIndex,
   logIndex,
   preceding,
-  type RequestId,
   type Revision,
   revision,
 } from '../../types.ts'
 import { checkFormat } from './meta.ts'
 
 const wire = quorate.storage
-const NO_ID = new Uint8Array(0)
 
 /** The record of a log entry in a `history` row. */
 export interface EntryRecord {
@@ -36,24 +34,27 @@ export function revisionBefore({ wrote, revision }: EntryRecord): Revision {
   return wrote ? preceding(revision) : revision
 }
 
-/**
- * Encodes entry records. `base` is the revision before the first entry. `keys` is the key count
- * after the last entry, or null if unknown.
- */
+/** The totals after a row's last entry, which spare a restart from counting. Null if unknown. */
+interface Totals {
+  readonly keys: number | null
+  readonly tokens: number | null
+}
+
+/** Encodes entry records. `base` is the revision before the first entry. */
 export function encodeEntries(
   base: Revision,
   entries: readonly Omit<EntryRecord, 'revision'>[],
-  keys: number | null = null,
+  totals: Partial<Totals> = {},
 ): Uint8Array {
-  const count = keys === null ? {} : { keys }
-  return wire.BatchEntries.encode({ format: 1, base, entries: [...entries], ...count }).finish()
+  return wire.BatchEntries.encode({ format: 1, base, entries: [...entries], ...totals }).finish()
 }
 
-/** Returns the key count after a row's entries, or null if unknown. */
-export function keysAfter(column: SqlValue | undefined): number | null {
-  if (column === null || column === undefined) return null
-  const { keys } = wire.BatchEntries.decode(blob(column))
-  return keys === null || keys === undefined ? null : toNumber(keys)
+export function totalsAfter(column: SqlValue): Totals {
+  const { keys = null, tokens = null } = wire.BatchEntries.decode(blob(column ?? EMPTY))
+  return {
+    keys: keys === null ? null : toNumber(keys),
+    tokens: tokens === null ? null : toNumber(tokens),
+  }
 }
 
 /** Decodes an `entries` column. NULL yields an empty list. */
@@ -66,7 +67,7 @@ export function decodeEntries(column: SqlValue | undefined): EntryRecord[] {
     if (e.wrote) current = following(current)
     return {
       index: logIndex(toNumber(e.index)),
-      requestId: e.requestId ?? NO_ID,
+      requestId: e.requestId ?? EMPTY,
       result: e.result ?? 0,
       wrote: e.wrote ?? false,
       revision: current,
@@ -82,18 +83,13 @@ export class AppliedEntries {
   /** `before` is the store's revision before the entry. */
   add(
     index: LogIndex,
-    requestId: RequestId | null,
+    requestId: Uint8Array,
     result: number,
     wrote: boolean,
     before: Revision,
   ): void {
     if (this.#entries.length === 0) this.#base = before
-    this.#entries.push({
-      index,
-      requestId: requestId === null ? NO_ID : bytesOfHex(requestId),
-      result,
-      wrote,
-    })
+    this.#entries.push({ index, requestId, result, wrote })
   }
 
   get count(): number {
@@ -104,13 +100,10 @@ export class AppliedEntries {
     return this.#entries.length === 0
   }
 
-  /**
-   * Removes and encodes all buffered records. Returns null if there are none. See `encodeEntries`
-   * for `keys`.
-   */
-  take(keys: number | null): Uint8Array | null {
+  /** Removes and encodes all buffered records. Returns null if there are none. */
+  take(totals?: Totals): Uint8Array | null {
     if (this.isEmpty) return null
-    const encoded = encodeEntries(this.#base, this.#entries, keys)
+    const encoded = encodeEntries(this.#base, this.#entries, totals)
     this.#entries = []
     return encoded
   }

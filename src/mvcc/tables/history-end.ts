@@ -23,6 +23,8 @@ interface LastRow extends RowKey {
  * larger rows.
  */
 export class HistoryEnd {
+  /** The number of rows added since the restart. */
+  added = 0
   readonly #sql: Sql
   #last: LastRow | null = null
 
@@ -36,6 +38,11 @@ export class HistoryEnd {
    */
   get rows(): number {
     return this.#last === null ? 0 : this.#last.part + 1
+  }
+
+  /** Reports whether the row that was added last ends at this log index. */
+  endsAt(idx: LogIndex): boolean {
+    return this.#last?.idx === idx
   }
 
   /** Returns how many bytes of an entry's versions to buffer before the next `add`. */
@@ -59,6 +66,7 @@ export class HistoryEnd {
     if (part > LAST_PART)
       failInvariant(`revision ${rev} has reached the maximum number of history rows`)
     insertRow(this.#sql, { rev, part }, row)
+    this.added++
     const isOpen = entries === null && versions !== null
     this.#last = { rev, part, idx, bytes: isOpen ? versions.length : Number.POSITIVE_INFINITY }
   }

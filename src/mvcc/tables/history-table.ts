@@ -218,7 +218,10 @@ export function removeRow(sql: Sql, { rev, part }: RowKey): void {
 
 /** Deletes the newest revision's entry-only rows, up to log index `upTo`. */
 export function trimEntries(sql: Sql, rev: Revision, upTo: number): void {
-  sql.run(`DELETE FROM history WHERE id >= ${FIRST} AND idx <= +?2 AND versions IS NULL`, rev, upTo)
+  // A condition on `idx` alone would read all the rows that remain.
+  const firstKept = `SELECT id FROM history WHERE id >= ${FIRST} AND idx > +?2 ORDER BY id LIMIT 1`
+  const expired = `id >= ${FIRST} AND id < (${firstKept})`
+  sql.run(`DELETE FROM history WHERE ${expired} AND versions IS NULL`, rev, upTo)
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
- * The store's metadata rows: the format, the compaction state, the unfinished entry, the
- * incoming snapshot and the lease sweeps.
+ * The store's metadata rows: the format, the compaction state, the unfinished entry, the incoming
+ * snapshot, the lease sweeps and the saved deduplication window.
  */
 
 import { blob, firstRow } from '../../base/sql.ts'
@@ -56,6 +56,13 @@ export interface ImportRow {
   readonly seenKeys?: KeyFilter
 }
 
+/** A saved part of the deduplication window. It covers the entries in (after, upTo]. */
+export interface Segment {
+  readonly slot: number
+  readonly after: number
+  readonly upTo: number
+}
+
 function read(sql: Sql, name: string): Uint8Array | null {
   const row = firstRow(sql.query('SELECT data FROM mvcc_meta WHERE name = +?', name))
   return row === null ? null : blob(row[0])
@@ -109,6 +116,26 @@ export function readCompact(sql: Sql): CompactState {
 
 export function writeCompact(sql: Sql, state: CompactState): void {
   write(sql, 'compact', wire.CompactState.encode({ format: 1, ...state }).finish())
+}
+
+const SEGMENTS = "FROM mvcc_meta WHERE name > 'requests ' AND name < 'requests!'"
+
+/** Returns the segments, oldest first. */
+export function readSegments(sql: Sql): (Segment & { readonly records: Uint8Array })[] {
+  return Array.from(sql.query(`SELECT data ${SEGMENTS}`), ([data]) => {
+    const { format, slot, after, upTo, records } = wire.RequestSegment.decode(blob(data))
+    checkFormat('a row of request IDs', format)
+    return { slot, after: toNumber(after), upTo: toNumber(upTo), records }
+  }).sort((a, b) => a.upTo - b.upTo)
+}
+
+export function writeSegment(sql: Sql, segment: Segment, records: Uint8Array): void {
+  const data = wire.RequestSegment.encode({ format: 1, ...segment, records }).finish()
+  write(sql, `requests ${segment.slot}`, data)
+}
+
+export function removeSegments(sql: Sql): void {
+  sql.run(`DELETE ${SEGMENTS}`)
 }
 
 export function readJob(sql: Sql): JobState | null {

@@ -1,4 +1,5 @@
 import { type AuthOp, AuthResult } from '../../auth/index.ts'
+import { bytesOfHex } from '../../base/hex.ts'
 import { failInvariant } from '../../base/invariant.ts'
 import { findLease, insertLease, removeLease } from '../../lease/index.ts'
 import { MAX_LEASE_TTL, SLICE_BYTES } from '../../limits.ts'
@@ -357,11 +358,12 @@ class ApplyBatch implements Batch {
   #endEntry(requestId: RequestId | null, result: number, wrote: boolean): void {
     const store = this.#store
     store.appliedIndex = following(store.appliedIndex)
-    store.entries.add(store.appliedIndex, requestId, result, wrote, store.revision)
+    const id = bytesOfHex(requestId ?? '')
+    store.entries.add(store.appliedIndex, id, result, wrote, store.revision)
     if (wrote) store.revision = following(store.revision)
     if (requestId === null) return
     const entry = { index: store.appliedIndex, revision: store.revision, wrote, result }
-    store.window.add(requestId, entry)
+    store.window.add(id, entry)
   }
 
   #done(

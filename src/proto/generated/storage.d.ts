@@ -39,6 +39,9 @@ export namespace quorate {
             /** BatchEntries keys. */
             keys?: (number|Long|null);
 
+            /** BatchEntries tokens. */
+            tokens?: (number|Long|null);
+
             /**
              * Encodes the specified BatchEntries message. Does not implicitly {@link quorate.storage.BatchEntries.verify|verify} messages.
              * @param message BatchEntries message or plain object to encode
@@ -75,12 +78,96 @@ export namespace quorate {
                 /** BatchEntries keys */
                 keys?: (number|Long|null);
 
+                /** BatchEntries tokens */
+                tokens?: (number|Long|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a BatchEntries. */
             type $Shape = quorate.storage.BatchEntries.$Properties;
+        }
+
+        /**
+         * Properties of a RequestSegment.
+         * @deprecated Use quorate.storage.RequestSegment.$Properties instead.
+         */
+        interface IRequestSegment extends quorate.storage.RequestSegment.$Properties {
+        }
+
+        /** Represents a RequestSegment. */
+        class RequestSegment {
+
+            /**
+             * Constructs a new RequestSegment.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: quorate.storage.RequestSegment.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RequestSegment format. */
+            format: number;
+
+            /** RequestSegment slot. */
+            slot: number;
+
+            /** RequestSegment after. */
+            after: (number|Long);
+
+            /** RequestSegment upTo. */
+            upTo: (number|Long);
+
+            /** RequestSegment records. */
+            records: Uint8Array;
+
+            /**
+             * Encodes the specified RequestSegment message. Does not implicitly {@link quorate.storage.RequestSegment.verify|verify} messages.
+             * @param message RequestSegment message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: quorate.storage.RequestSegment.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RequestSegment message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {quorate.storage.RequestSegment & quorate.storage.RequestSegment.$Shape} RequestSegment
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.storage.RequestSegment & quorate.storage.RequestSegment.$Shape;
+        }
+
+        namespace RequestSegment {
+
+            /** Properties of a RequestSegment. */
+            interface $Properties {
+
+                /** RequestSegment format */
+                format?: (number|null);
+
+                /** RequestSegment slot */
+                slot?: (number|null);
+
+                /** RequestSegment after */
+                after?: (number|Long|null);
+
+                /** RequestSegment upTo */
+                upTo?: (number|Long|null);
+
+                /** RequestSegment records */
+                records?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RequestSegment. */
+            type $Shape = quorate.storage.RequestSegment.$Properties;
         }
 
         /**

@@ -36,6 +36,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [base] BatchEntries base
              * @property {Array.<quorate.storage.BatchEntry.$Properties>|null} [entries] BatchEntries entries
              * @property {number|Long|null} [keys] BatchEntries keys
+             * @property {number|Long|null} [tokens] BatchEntries tokens
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -100,12 +101,26 @@ export const quorate = $root.quorate = (() => {
              */
             BatchEntries.prototype.keys = null;
 
+            /**
+             * BatchEntries tokens.
+             * @member {number|Long|null|undefined} tokens
+             * @memberof quorate.storage.BatchEntries
+             * @instance
+             */
+            BatchEntries.prototype.tokens = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(BatchEntries.prototype, "_keys", {
                 get: $util.oneOfGetter($oneOfFields = ["keys"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(BatchEntries.prototype, "_tokens", {
+                get: $util.oneOfGetter($oneOfFields = ["tokens"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -134,6 +149,8 @@ export const quorate = $root.quorate = (() => {
                         $root.quorate.storage.BatchEntry.encode(message.entries[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.keys != null && $Object.hasOwnProperty.call(message, "keys"))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.keys);
+                if (message.tokens != null && $Object.hasOwnProperty.call(message, "tokens"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.tokens);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -211,6 +228,13 @@ export const quorate = $root.quorate = (() => {
                             message._keys = "keys";
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.tokens = reader.uint64();
+                            message._tokens = "tokens";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -229,6 +253,222 @@ export const quorate = $root.quorate = (() => {
             };
 
             return BatchEntries;
+        })();
+
+        storage.RequestSegment = (function() {
+
+            /**
+             * Properties of a RequestSegment.
+             * @typedef {Object} quorate.storage.RequestSegment.$Properties
+             * @property {number|null} [format] RequestSegment format
+             * @property {number|null} [slot] RequestSegment slot
+             * @property {number|Long|null} [after] RequestSegment after
+             * @property {number|Long|null} [upTo] RequestSegment upTo
+             * @property {Uint8Array|null} [records] RequestSegment records
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RequestSegment.
+             * @memberof quorate.storage
+             * @interface IRequestSegment
+             * @augments quorate.storage.RequestSegment.$Properties
+             * @deprecated Use quorate.storage.RequestSegment.$Properties instead.
+             */
+
+            /**
+             * Shape of a RequestSegment.
+             * @typedef {quorate.storage.RequestSegment.$Properties} quorate.storage.RequestSegment.$Shape
+             */
+
+            /**
+             * Constructs a new RequestSegment.
+             * @memberof quorate.storage
+             * @classdesc Represents a RequestSegment.
+             * @constructor
+             * @param {quorate.storage.RequestSegment.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RequestSegment = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RequestSegment format.
+             * @member {number} format
+             * @memberof quorate.storage.RequestSegment
+             * @instance
+             */
+            RequestSegment.prototype.format = 0;
+
+            /**
+             * RequestSegment slot.
+             * @member {number} slot
+             * @memberof quorate.storage.RequestSegment
+             * @instance
+             */
+            RequestSegment.prototype.slot = 0;
+
+            /**
+             * RequestSegment after.
+             * @member {number|Long} after
+             * @memberof quorate.storage.RequestSegment
+             * @instance
+             */
+            RequestSegment.prototype.after = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RequestSegment upTo.
+             * @member {number|Long} upTo
+             * @memberof quorate.storage.RequestSegment
+             * @instance
+             */
+            RequestSegment.prototype.upTo = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RequestSegment records.
+             * @member {Uint8Array} records
+             * @memberof quorate.storage.RequestSegment
+             * @instance
+             */
+            RequestSegment.prototype.records = $util.newBuffer([]);
+
+            /**
+             * Encodes the specified RequestSegment message. Does not implicitly {@link quorate.storage.RequestSegment.verify|verify} messages.
+             * @function encode
+             * @memberof quorate.storage.RequestSegment
+             * @static
+             * @param {quorate.storage.RequestSegment.$Properties} message RequestSegment message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RequestSegment.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.format != null && $Object.hasOwnProperty.call(message, "format") && message.format !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.format);
+                if (message.slot != null && $Object.hasOwnProperty.call(message, "slot") && message.slot !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.slot);
+                if (message.after != null && $Object.hasOwnProperty.call(message, "after") && (typeof message.after === "object" ? message.after.low || message.after.high : message.after !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.after);
+                if (message.upTo != null && $Object.hasOwnProperty.call(message, "upTo") && (typeof message.upTo === "object" ? message.upTo.low || message.upTo.high : message.upTo !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.upTo);
+                if (message.records != null && $Object.hasOwnProperty.call(message, "records") && message.records.length)
+                    writer.uint32(/* id 5, wireType 2 =*/42).bytes(message.records);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RequestSegment message from the specified reader or buffer.
+             * @function decode
+             * @memberof quorate.storage.RequestSegment
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {quorate.storage.RequestSegment & quorate.storage.RequestSegment.$Shape} RequestSegment
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RequestSegment.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.quorate.storage.RequestSegment();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.format = value;
+                            else
+                                delete message.format;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.slot = value;
+                            else
+                                delete message.slot;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.after = value;
+                            else
+                                delete message.after;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.upTo = value;
+                            else
+                                delete message.upTo;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.records = value;
+                            else
+                                delete message.records;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RequestSegment;
         })();
 
         storage.BatchEntry = (function() {
