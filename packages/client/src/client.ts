@@ -33,11 +33,11 @@ import type { CachedOptions } from './cache/snapshot.ts'
 import { CONFIG_PARAMETERS, Config, type ConfigOptions } from './config/config.ts'
 import type { ConfigDefinition } from './config/types.ts'
 import { Election } from './coordination/election.ts'
-import { putWithTTL } from './coordination/grant.ts'
 import { grantLease, type Lease } from './coordination/lease.ts'
 import { acquire, LOCK_OPTIONS, type LockHandle, type LockOptions } from './coordination/lock.ts'
 import { Compact, DeleteRange, Put, Range as RangeCall, Txn } from './generated/rpcs.ts'
 import { GetQuery } from './kv/entry.ts'
+import { putWithTTL } from './kv/grant.ts'
 import {
   HISTORY_OPTIONS,
   type HistoryOptions,

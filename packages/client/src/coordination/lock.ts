@@ -11,10 +11,10 @@ import { type Bytes, KeySpace, toBytes, toText } from '../base/keys.ts'
 import { abortable, backoff, createDeadline, pause, sleep } from '../base/time.ts'
 import type { KeyValue } from '../generated/messages.ts'
 import { Range, Txn } from '../generated/rpcs.ts'
+import { CLEANUP_OPTIONS, randomLeaseId, writeDuringGrant } from '../kv/grant.ts'
 import { type Condition, revisionOf } from '../kv/operations.ts'
 import { startWatch } from '../kv/watch.ts'
 import { type Caller, type CallOptions, isWorker } from '../transport/caller.ts'
-import { CLEANUP_OPTIONS, randomLeaseId, writeDuringGrant } from './grant.ts'
 import { grantLease, type Lease, renewalChecks, startRenewalGap } from './lease.ts'
 
 /** Options for `q.lock`, `q.tryLock` and `election.campaign`. */

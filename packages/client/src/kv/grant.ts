@@ -10,8 +10,8 @@ import { invalid } from '../base/check.ts'
 import { QuorateError, toError } from '../base/errors.ts'
 import { abortable, createDeadline, stopwatch } from '../base/time.ts'
 import { LeaseGrant, LeaseRevoke } from '../generated/rpcs.ts'
-import type { PutOptions } from '../kv/operations.ts'
 import type { Caller, CallOptions } from '../transport/caller.ts'
+import type { PutOptions } from './operations.ts'
 
 /** Call options for cleaning up. If the call times out, the lease expires instead. */
 export const CLEANUP_OPTIONS = { timeout: 5000 } as const
