@@ -18,6 +18,7 @@ import {
   oneOf,
   optional,
   PUT,
+  putSettings,
   RANGE,
   REVISION,
   SIGNAL,
@@ -37,7 +38,7 @@ import { grantLease, type Lease } from './coordination/lease.ts'
 import { acquire, LOCK_OPTIONS, type LockHandle, type LockOptions } from './coordination/lock.ts'
 import { Compact, DeleteRange, Put, Range as RangeCall, Txn } from './generated/rpcs.ts'
 import { GetQuery } from './kv/entry.ts'
-import { putWithTTL } from './kv/grant.ts'
+import { callWithTTLs, type LeaseFor } from './kv/grant.ts'
 import {
   HISTORY_OPTIONS,
   type HistoryOptions,
@@ -65,15 +66,6 @@ export interface WriteOptions extends CommitOptions {
   readonly if?: op.Condition | undefined
 }
 
-/** An option that only `q.put` accepts, because a transaction cannot grant a lease. */
-export interface TTLOptions {
-  /**
-   * Deletes the key after this many seconds, unless it is overwritten first. The client grants a
-   * lease for the key and does not renew it. Cannot be combined with `lease`.
-   */
-  readonly ttl?: number | undefined
-}
-
 const RPCS = { range: RangeCall, put: Put, delete_range: DeleteRange, txn: Txn } as const
 
 const READ = {
@@ -85,7 +77,7 @@ const WRITE = { ...COMMIT, if: CONDITION }
 const GET_OPTIONS = settings({ ...GET, ...READ })
 const GET_ALL_OPTIONS = settings({ ...GET_ALL, ...READ })
 const LIST_OPTIONS = settings({ ...GET, pageSize: integer(1), keysOnly: BOOLEAN, ...READ })
-const PUT_OPTIONS = settings({ ...PUT, ttl: integer(1), ...WRITE })
+const PUT_OPTIONS = putSettings({ ...PUT, ...WRITE })
 const DELETE_OPTIONS = settings({ ...DELETE, ...WRITE })
 const WATCH_OPTIONS = settings({
   signal: SIGNAL,
@@ -186,23 +178,16 @@ export class Client {
    * ```ts
    * const { revision } = await q.put('flags/dark', 'true')
    * await q.put('invites/42', 'pending', { ttl: 3600 }) // expires after an hour
+   * await q.put('invites/42', 'opened', { keepTTL: true }) // still expires at that time
    * ```
    */
-  put(
-    key: Bytes,
-    value: Bytes,
-    options: op.PutOptions & TTLOptions & WriteOptions = {},
-  ): Promise<op.PutResult> {
+  put(key: Bytes, value: Bytes, options: op.PutOptions & WriteOptions = {}): Promise<op.PutResult> {
     if (arguments.length < 2) invalid('put: missing value. Use put(key, value)')
-    return asPromise(async () => {
+    return asPromise(() => {
       check('put', arguments, { key: BYTES, value: BYTES, options: PUT_OPTIONS })
-      const { lease, previous, ttl } = options
-      const write = (lease: op.LeaseLike | undefined, timeout: number | undefined) =>
-        this.#write(op.put(key, value, { lease, previous }), { ...options, timeout })
-      return this.#settling(options, async () => {
-        if (ttl === undefined) return write(lease, options.timeout)
-        return putWithTTL(this.#caller, ttl, options, write)
-      })
+      const { lease, ttl, keepTTL, previous } = options
+      const operation = op.put(key, value, { lease, ttl, keepTTL, previous })
+      return this.#settling(options, () => this.#write(operation, options))
     })
   }
 
@@ -560,9 +545,11 @@ export class Client {
 
   async #run<T>(operation: op.Operation<T>, options?: CommitOptions): Promise<T> {
     const rpc: Rpc<never, never> = RPCS[operation.kind] as never
-    const request = operation.request(this.#space)
-    if (options?.message) Object.assign(request, { quorate_message: options.message })
-    const response = await this.#caller.call(rpc, request as never, options)
+    const request = (leaseFor: LeaseFor) => ({
+      ...operation.request(this.#space, leaseFor),
+      ...(options?.message && { quorate_message: options.message }),
+    })
+    const response = await callWithTTLs(this.#caller, rpc, request as never, options)
     return operation.result(this.#space, response)
   }
 
@@ -571,7 +558,7 @@ export class Client {
     const { minRevision = consistency === 'sequential' ? this.revision : undefined } = options
     const mayBeStale = minRevision !== undefined || consistency === 'serializable'
     if (consistency === 'linearizable' || !mayBeStale) return this.#run(operation, options)
-    const request = { ...operation.request(this.#space), serializable: true }
+    const request = { ...operation.request(this.#space, () => 0n), serializable: true }
     const context = { signal, timeout: minRevision ? timeout / 2 : timeout }
     let response = await this.#caller
       .call(RangeCall, request, { ...context, minRevision })

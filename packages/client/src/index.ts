@@ -11,7 +11,6 @@ export type { SettleMember, SettleOptions, SettleProgress, SettleResult } from '
 export type { CachedOptions, CacheSnapshot } from './cache/snapshot.ts'
 export type {
   Client,
-  TTLOptions,
   WriteOptions,
 } from './client.ts'
 export type { Config, ConfigOptions } from './config/config.ts'

@@ -194,7 +194,15 @@ test('conditions, operations and other settings are validated', async () => {
     ...[() => q.txn().else(untyped(undefined)), () => loose.txn(op.put('k', 'v'))],
     ...[5, '5', null, {}].map((value) => () => q.put('k', 'v', { lease: untyped(value) })),
     ...[() => q.put('k', 'v', { ttl: 5, lease: 7n }), () => loose.put('k', 'v', {}, {})],
-    ...[() => q.put('k', 'v', { ttl: 0 }), () => op.put('k', 'v', untyped({ ttl: 5 }))],
+    ...[() => q.put('k', 'v', { ttl: 0 }), () => op.put('k', 'v', { ttl: 0 })],
+    ...[{ ttl: '5' }, { keepTTL: 1 }, { keepTTL: true, lease: 7n }, { ttl: 5, lease: 0n }].flatMap(
+      (bad) => [
+        () => op.put('k', 'v', untyped(bad)),
+        () => q.stm((tx) => tx.put('k', 'v', untyped(bad))),
+      ],
+    ),
+    () => q.stm((tx) => [tx.delete('k'), tx.put('k', 'v', { keepTTL: true })]),
+    () => q.stm((tx) => Array.from({ length: 129 }, (_, i) => tx.put(`${i}`, '', { ttl: i + 1 }))),
     ...[() => op.put('k', 'v', untyped({ if: condition })), () => q.get(untyped({ prefix: 'a' }))],
     ...[() => q.get('k', { consistency: untyped('strong') }), () => q.stm(untyped(undefined))],
     ...[() => q.getAll(untyped('flags/')), () => op.getAll('k', { sort: untyped('name') })],

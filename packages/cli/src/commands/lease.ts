@@ -47,9 +47,10 @@ function grant(lease: Command): void {
     .command('grant')
     .description('Create a lease. Keys attached to it are deleted when it expires.')
     .argument('<ttl>', 'time to live in seconds', parseInteger)
-    .action(async (ttl: bigint) => {
+    .option('--fixed', 'expire on time: neither a keep-alive nor a failover extends the lease')
+    .action(async (ttl: bigint, { fixed }: { readonly fixed?: boolean }) => {
       const client = await connect(command)
-      const call = client.call(LeaseGrant, { TTL: ttl })
+      const call = client.call(LeaseGrant, { TTL: ttl, quorate_fixed: fixed })
       const { header, ID, TTL } = await orExit(EXIT.error, call, 'failed to grant lease: ')
       show(command, {
         simple: () => `lease ${formatLeaseId(ID)} granted with TTL(${TTL}s)\n`,
@@ -57,7 +58,7 @@ function grant(lease: Command): void {
         fields: (hex) => `${headerFields(header, hex)}${idField(ID, hex)}"TTL" : ${TTL}\n`,
       })
     })
-  example(command, 'quorate lease grant 60')
+  example(command, 'quorate lease grant 60', 'quorate lease grant 86400 --fixed')
 }
 
 function revoke(lease: Command): void {

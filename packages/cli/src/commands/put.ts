@@ -1,4 +1,4 @@
-import { putWithTTL } from '@quorate/client/internal'
+import { callWithTTLs } from '@quorate/client/internal'
 import { type Input, Put, type PutRequest, PutResponse } from '@quorate/client/rpc'
 import { type Command, Option } from 'commander'
 import { connect } from '../connect.ts'
@@ -25,7 +25,7 @@ export function register(program: Command): void {
   const command = addSettleOption(definePut(program.command('put')))
     .description('Set the value of a key. Reads the value from stdin if it is omitted.')
     .addOption(
-      new Option('--ttl <seconds>', 'delete the key after this long, using a new lease')
+      new Option('--ttl <seconds>', 'delete the key after this long, using a new fixed lease')
         .argParser(parseInteger)
         .conflicts(['lease', 'ignoreLease']),
     )
@@ -42,9 +42,10 @@ export function register(program: Command): void {
       const { hex, commandTimeout: timeout } = globalsOf(command)
       const request = putRequest(key, bytes, options)
       // `client.put` lacks `--ignore-value` and the response header.
-      const put = (lease = request.lease) => client.call(Put, { ...request, lease })
       const caller = { call: client.call.bind(client), timeout }
-      const response = await (options.ttl ? putWithTTL(caller, options.ttl, {}, put) : put())
+      const response = await callWithTTLs(caller, Put, (leaseFor) =>
+        options.ttl ? { ...request, lease: leaseFor(Number(options.ttl)) } : request,
+      )
       reply(command, PutResponse, response, putOutput(response, hex))
       await settleIfRequested(client, options, response)
     })

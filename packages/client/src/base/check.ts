@@ -139,7 +139,7 @@ export const CALL_OPTIONS = settings(CALL)
 /** The fields of `CommitOptions`. */
 export const COMMIT = { ...CALL, settle: BOOLEAN, message: STRING }
 
-export const LEASE = is('the result of q.lease(seconds), or its bigint ID', (value) => {
+const LEASE = is('the result of q.lease(seconds), or its bigint ID', (value) => {
   const id: unknown = value?.id ?? value
   return typeof id === 'bigint' && BigInt.asIntN(64, id) === id
 })
@@ -156,8 +156,19 @@ export const GET_ALL = {
   descending: BOOLEAN,
   keysOnly: BOOLEAN,
 }
-export const PUT = { lease: LEASE, previous: BOOLEAN }
+export const EXPIRY = { lease: LEASE, ttl: integer(1), keepTTL: BOOLEAN }
+export const PUT = { ...EXPIRY, previous: BOOLEAN }
 export const DELETE = { previous: BOOLEAN, all: BOOLEAN }
+
+/** Like `settings`, for the options of a put. */
+export function putSettings(rules: Rules): Rule {
+  return optional((value, path) => {
+    object(rules)(value, path)
+    const { lease, ttl, keepTTL } = value as NonNullable<Unknown>
+    if (lease !== undefined && (ttl || keepTTL))
+      invalid(`put: pass either ${ttl ? 'ttl' : 'keepTTL'} or lease`)
+  })
+}
 
 const BOUNDS = object(
   // etcd reads an empty upper bound as a request for the single key `from`.

@@ -9,6 +9,7 @@ export const ETCD_TEXTS = {
   authNotEnabled: 'authentication is not enabled',
   authOldRevision: 'revision of auth store is old',
   invalidAuthToken: 'invalid auth token',
+  keyNotFound: 'etcdserver: key not found',
   leaseNotFound: 'requested lease not found',
   tooManyRequests: 'etcdserver: too many requests',
   userEmpty: 'user name is empty',

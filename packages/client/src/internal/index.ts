@@ -12,7 +12,7 @@ export {
 export { Field } from '../config/field.ts'
 export * from '../config/transaction.ts'
 export { isFieldName } from '../config/values.ts'
-export { putWithTTL } from '../kv/grant.ts'
+export { callWithTTLs } from '../kv/grant.ts'
 export { fromJSON } from '../transport/json.ts'
 export * from './admin.ts'
 export * from './format.ts'

@@ -6,15 +6,20 @@
  * and so does the call. A lease is renewed or revoked only after its grant has succeeded.
  */
 
+import { waitUntil } from '#wait-until'
 import { invalid } from '../base/check.ts'
 import { QuorateError, toError } from '../base/errors.ts'
 import { abortable, createDeadline, stopwatch } from '../base/time.ts'
+import type { Input, Rpc } from '../base/wire.ts'
+import type { PutRequest, TxnRequest, TxnResponse } from '../generated/messages.ts'
 import { LeaseGrant, LeaseRevoke } from '../generated/rpcs.ts'
 import type { Caller, CallOptions } from '../transport/caller.ts'
-import type { PutOptions } from './operations.ts'
 
 /** Call options for cleaning up. If the call times out, the lease expires instead. */
 export const CLEANUP_OPTIONS = { timeout: 5000 } as const
+
+/** The number of different TTLs in one write. Each is a grant that is sent before the write. */
+const MAX_TTLS = 128
 
 /** Returns a random, positive lease ID. */
 export function randomLeaseId(): bigint {
@@ -42,42 +47,99 @@ export async function writeDuringGrant<T>(
   return write()
 }
 
-/**
- * Runs `put` with a new lease of `ttl` seconds, which is not renewed. `put` receives the lease's ID
- * and the remaining time in milliseconds.
- */
-export async function putWithTTL<T>(
-  caller: Pick<Caller, 'call' | 'timeout'>,
-  ttl: number | bigint,
-  options: CallOptions & PutOptions,
-  put: (lease: bigint, timeout: number) => Promise<T>,
-): Promise<T> {
-  if (options.lease !== undefined) invalid('put: pass either ttl or lease')
-  const { timeout = caller.timeout } = options
+/** Returns the ID of a write's lease for `ttl` seconds. Keys with the same TTL share it. */
+export type LeaseFor = (ttl: number) => bigint
+
+type Calls = Pick<Caller, 'call' | 'timeout'>
+
+/** Sends the request that `build` returns, and grants a fixed lease for each TTL that it uses. */
+export async function callWithTTLs<Request, Response>(
+  caller: Calls,
+  rpc: Rpc<Request, Response>,
+  build: (leaseFor: LeaseFor) => Input<Request>,
+  options: CallOptions = {},
+): Promise<Response> {
+  const ids = new Map<number, bigint>()
+  const request = build((ttl) => {
+    const id = ids.get(ttl) ?? randomLeaseId()
+    if (ids.set(ttl, id).size > MAX_TTLS)
+      invalid(`a transaction can have at most ${MAX_TTLS} different TTLs`)
+    return id
+  })
+  if (ids.size === 0) return caller.call(rpc, request, options)
+  const { signal, timeout = caller.timeout } = options
   const age = stopwatch()
-  const { signal, release } = createDeadline(timeout, options.signal)
+  const remaining = () => ({ signal, timeout: timeout - age() })
+  const write = () => caller.call(rpc, request, remaining())
+  try {
+    return await grantAndWrite(caller, ids, request as object, write, remaining())
+  } catch (thrown) {
+    // A short lease can expire before its write arrives, for example during an election.
+    const mayHaveExpired = age() >= Math.min(...ids.keys()) * 1000
+    if (toError(thrown).reason !== 'leaseNotFound' || !mayHaveExpired || age() >= timeout)
+      throw thrown
+    return callWithTTLs(caller, rpc, build, remaining())
+  }
+}
+
+/** Grants leases during `write`, and revokes those that it is known not to have used. */
+async function grantAndWrite<Response>(
+  caller: Calls,
+  ids: ReadonlyMap<number, bigint>,
+  request: object,
+  write: () => Promise<Response>,
+  { timeout, signal: parent }: CallOptions & { readonly timeout: number },
+): Promise<Response> {
+  const { signal, release } = createDeadline(timeout, parent)
   try {
     signal.throwIfAborted()
-    const ID = randomLeaseId()
-    // Do not abort the grant, because the lease can only be revoked if its response arrives.
-    const grant = caller.call(LeaseGrant, { ID, TTL: BigInt(ttl) }, { timeout })
-    grant.catch(() => {})
-    const revoke = () => caller.call(LeaseRevoke, { ID }, CLEANUP_OPTIONS)
-    const result = await writeDuringGrant(grant, signal, () => put(ID, timeout - age())).catch(
-      async (thrown: unknown) => {
-        // If the put may have been applied, revoking the lease would delete the key. Otherwise wait
-        // for the revoke, because a Worker cancels pending calls when its request ends.
-        if (toError(thrown, 'unknown').outcome === 'not done')
-          await abortable(signal, grant.then(revoke)).catch(() => {})
-        throw thrown
-      },
-    )
-    await abortable(signal, grant).catch((cause: QuorateError) => {
-      // The key was written, but its lease is not confirmed to be the one that was requested.
-      throw new QuorateError(cause.code, cause.message, { ...cause, outcome: 'unknown', cause })
+    // Do not abort a grant, because the lease can only be revoked if its response arrives.
+    const leases = Array.from(ids, ([ttl, ID]) => ({
+      ID,
+      grant: caller.call(LeaseGrant, { ID, TTL: BigInt(ttl), quorate_fixed: true }, { timeout }),
+    }))
+    const revoke = (unused: typeof leases) =>
+      Promise.allSettled(
+        unused.map(({ ID, grant }) =>
+          grant.then(() => caller.call(LeaseRevoke, { ID }, CLEANUP_OPTIONS)),
+        ),
+      )
+    // A write that did nothing waits for this, because its caller is likely to exit.
+    const revokeAll = () => abortable(signal, revoke(leases)).catch(() => {})
+    const grants = Promise.all(leases.map(({ grant }) => grant))
+    grants.catch(() => {})
+    const response = await writeDuringGrant(grants, signal, write).catch(async (thrown) => {
+      // If the write may have been applied, revoking a lease would delete its keys.
+      if (toError(thrown, 'unknown').outcome === 'not done') await revokeAll()
+      throw thrown
     })
-    return result
+    const result = response as Partial<TxnResponse>
+    const used = usedLeases(request, result)
+    if (used.length === 0) await revokeAll()
+    else waitUntil(revoke(leases.filter(({ ID }) => !used.includes(ID))))
+    const needed = leases.map(({ ID, grant }) => used.includes(ID) && grant)
+    if (needed.some(Boolean))
+      await abortable(signal, Promise.all(needed)).catch((cause: QuorateError) => {
+        // The key was written, but its lease is not confirmed to be the one that was requested.
+        throw new QuorateError(cause.code, cause.message, { ...cause, outcome: 'unknown', cause })
+      })
+    return response
   } finally {
     release()
   }
+}
+
+/**
+ * Returns the lease of each operation that a put or a transaction ran, or 0n if it has none. If a
+ * transaction's response is missing, both branches count.
+ */
+function usedLeases(
+  { lease = 0n, success, failure = [] }: Input<PutRequest> & Input<TxnRequest>,
+  response: Partial<TxnResponse> | undefined,
+): bigint[] {
+  if (success === undefined) return [lease]
+  const ran = response ? (response.succeeded ? success : failure) : [...success, ...failure]
+  return ran.flatMap(({ request_put, request_txn }, i) =>
+    usedLeases(request_put ?? request_txn ?? {}, response?.responses?.[i]?.response_txn),
+  )
 }

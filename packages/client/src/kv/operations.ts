@@ -22,6 +22,7 @@ import {
   KEYS,
   oneOf,
   PUT,
+  putSettings,
   REVISION,
   settings,
 } from '../base/check.ts'
@@ -37,8 +38,10 @@ import type {
   RangeResponse,
   ResponseHeader,
   SortTarget,
+  TxnResponse,
 } from '../generated/messages.ts'
 import { type Entry, toEntry } from './entry.ts'
+import type { LeaseFor } from './grant.ts'
 
 /**
  * An operation to run in a transaction, created by a function such as `op.put`. `T` is the type of
@@ -47,7 +50,7 @@ import { type Entry, toEntry } from './entry.ts'
 export interface Operation<T> {
   /** The operation's type in an etcd transaction request. */
   readonly kind: 'range' | 'put' | 'delete_range' | 'txn'
-  request(space: KeySpace): object
+  request(space: KeySpace, leaseFor: LeaseFor): object
   result(space: KeySpace, response: never): T
 }
 
@@ -65,8 +68,19 @@ export type CompareOperator = '==' | '!=' | '<' | '>'
 /** A lease or a lease ID. */
 export type LeaseLike = bigint | { readonly id: bigint }
 
-/** Options for `put`. */
+/** Options for `put`. Without `ttl`, `keepTTL` or `lease`, the key becomes permanent. */
 export interface PutOptions {
+  /**
+   * Deletes the key after this many seconds, unless it is overwritten first. The client grants a
+   * fixed lease, which neither a keepalive nor a failover extends. Cannot be combined with `lease`.
+   */
+  readonly ttl?: number | undefined
+  /**
+   * Keeps the key's current expiry. `ttl` then applies only if the key is new or permanent. Without
+   * `ttl`, the write fails with reason `keyNotFound` if the key does not exist, so that an expired
+   * key does not come back forever. Cannot be combined with `lease`.
+   */
+  readonly keepTTL?: boolean | undefined
   /** Attaches the key to a lease. The key is deleted when the lease expires or is revoked. */
   readonly lease?: LeaseLike | undefined
   /** Returns the overwritten entry in the result's `previous` field. */
@@ -157,19 +171,36 @@ export function entriesOf(space: KeySpace, response: RangeResponse): Entries {
  * Returns an operation that creates or overwrites a key. Its result is a `PutResult`.
  *
  * ```ts
- * await q.txn().then(op.put('a', '1'), op.put('b', '2')).commit()
+ * await q.txn().then(op.put('a', '1'), op.put('b', '2', { ttl: 600 })).commit()
  * ```
  */
 export function put(key: Bytes, value: Bytes, options: PutOptions = {}): Operation<PutResult> {
-  check('put', arguments, { key: BYTES, value: BYTES, options: settings(PUT) })
-  const { lease = 0n, previous = false } = options
+  check('put', arguments, { key: BYTES, value: BYTES, options: putSettings(PUT) })
+  const { lease = 0n, ttl, keepTTL, previous = false } = options
+  if (keepTTL && ttl) {
+    const [keep, start] = [
+      put(key, value, { keepTTL, previous }),
+      put(key, value, { ttl, previous }),
+    ]
+    return {
+      kind: 'txn',
+      request: (space, leaseFor) => ({
+        compare: [compare(key, 'lease', '!=', 0)(space)],
+        success: [{ request_put: keep.request(space, leaseFor) }],
+        failure: [{ request_put: start.request(space, leaseFor) }],
+      }),
+      result: (space, { responses }: TxnResponse) =>
+        keep.result(space, responses[0]?.response_put as never),
+    }
+  }
   return {
     kind: 'put',
-    request: (space) => ({
+    request: (space, leaseFor) => ({
       key: space.key(key),
       value: toBytes(value),
-      lease: idOf(lease),
+      lease: ttl ? leaseFor(ttl) : idOf(lease),
       prev_kv: previous,
+      ...(keepTTL && { ignore_lease: true }),
     }),
     result: (space, response: PutResponse) =>
       withJSON({

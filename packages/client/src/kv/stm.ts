@@ -1,19 +1,25 @@
 /** Software transactional memory: runs a function against one revision and retries on conflict. */
 
-import { BYTES, check, LEASE, settings } from '../base/check.ts'
+import { BYTES, check, EXPIRY, invalid, putSettings } from '../base/check.ts'
 import { QuorateError } from '../base/errors.ts'
-import { type Bytes, type KeySpace, toBytes } from '../base/keys.ts'
+import { type Bytes, KeySpace, toBytes } from '../base/keys.ts'
 import { sleep, stopwatch } from '../base/time.ts'
 import type { KeyValue } from '../generated/messages.ts'
 import { Range, Txn } from '../generated/rpcs.ts'
 import type { Caller, CallOptions } from '../transport/caller.ts'
 import { type Entry, toEntry } from './entry.ts'
-import { idOf, type PutOptions, revisionOf } from './operations.ts'
+import { callWithTTLs, type LeaseFor } from './grant.ts'
+import { idOf, type PutOptions, put, delete as remove, revisionOf } from './operations.ts'
+import { requestsOf } from './transaction.ts'
+
+type Expiry = Omit<PutOptions, 'previous'>
 
 /** A key and its value. `kv` is undefined if the key does not exist. */
 interface KeyState {
   readonly key: Uint8Array
   readonly kv: KeyValue | undefined
+  /** The options of a buffered put. */
+  readonly expiry?: Expiry
 }
 
 /** Indexed by the key's bytes, joined with commas. */
@@ -51,8 +57,8 @@ export class TransactionContext {
 
   /**
    * Returns the entry for `key`, or null if the key does not exist. If this attempt has written the
-   * key, the read sees that write. All other keys are read at the same revision as the attempt's
-   * first read.
+   * key, the read sees that write, but not yet its revision or the lease for its `ttl`. All other
+   * keys are read at the same revision as the attempt's first read.
    *
    * ```ts
    * await q.stm(async (tx) => (await tx.get('stock'))?.text())
@@ -71,23 +77,23 @@ export class TransactionContext {
   }
 
   /**
-   * Buffers a put, which is applied when the transaction commits.
+   * Buffers a put, which is applied when the transaction commits. A `ttl` counts from the commit.
+   * To update a key that expires, pass `keepTTL`. Otherwise it becomes permanent.
    *
    * ```ts
    * await q.stm((tx) => tx.put('stock', '12'))
    * ```
    */
-  put(key: Bytes, value: Bytes, options: Pick<PutOptions, 'lease'> = {}): void {
-    check('put', arguments, { key: BYTES, value: BYTES, options: settings({ lease: LEASE }) })
-    const { lease = 0n } = options
+  put(key: Bytes, value: Bytes, options: Omit<PutOptions, 'previous'> = {}): void {
+    check('put', arguments, { key: BYTES, value: BYTES, options: putSettings(EXPIRY) })
+    const fullKey = this.#space.key(key)
+    const name = fullKey.join()
+    const before = this.#writes.get(name) ?? this.#reads.get(name)
+    const expiry = options.keepTTL ? this.#keptExpiry(name, options.ttl) : { ...options }
+    const lease = idOf((options.keepTTL ? before?.kv : options)?.lease ?? 0n)
     const unsetFields = { create_revision: 0n, mod_revision: 0n, version: 0n }
-    const kv = {
-      ...unsetFields,
-      key: this.#space.key(key),
-      value: toBytes(value),
-      lease: idOf(lease),
-    }
-    this.#writes.set(kv.key.join(), { key: kv.key, kv })
+    const kv = { ...unsetFields, key: fullKey, value: toBytes(value), lease }
+    this.#writes.set(name, { key: fullKey, kv, expiry })
   }
 
   /**
@@ -111,20 +117,20 @@ export class TransactionContext {
     // A read-only transaction needs no validation, because all reads were at one revision.
     if (this.#writes.size === 0) return undefined
     const reads = [...this.#reads]
-    const request = {
+    const writes = Array.from(this.#writes.values(), ({ key, kv, expiry }) =>
+      kv === undefined ? remove(key) : put(key, kv.value, expiry),
+    )
+    const request = (leaseFor: LeaseFor) => ({
       compare: reads.map(([, { key, kv }]) => ({
         key,
         target: 'MOD' as const,
         mod_revision: kv?.mod_revision ?? 0n,
       })),
-      success: Array.from(this.#writes.values(), ({ key, kv }) =>
-        kv === undefined
-          ? { request_delete_range: { key } }
-          : { request_put: { key, value: kv.value, lease: kv.lease } },
-      ),
+      // The keys already have the client's prefix.
+      success: requestsOf(writes, new KeySpace(toBytes('')), leaseFor),
       failure: reads.map(([, { key }]) => ({ request_range: { key } })),
-    }
-    const response = await this.#caller.call(Txn, request, this.#options)
+    })
+    const response = await callWithTTLs(this.#caller, Txn, request, this.#options)
     if (response.succeeded) return undefined
     const prefetched = reads.map(([name, { key }], i): [string, KeyState] => [
       name,
@@ -138,6 +144,16 @@ export class TransactionContext {
       new Map(prefetched),
       revision,
     )
+  }
+
+  /** Returns the options for a put with `keepTTL`, given what this attempt knows about the key. */
+  #keptExpiry(name: string, ttl: number | undefined): Expiry {
+    const written = this.#writes.get(name)
+    // The commit fails if a key has expired since it was read, so it needs no spare lease.
+    if (!written) return { keepTTL: true, ttl: this.#reads.get(name)?.kv?.lease ? undefined : ttl }
+    const { kv, expiry = {} } = written
+    if (!kv && !ttl) invalid('put: keepTTL needs ttl, because the transaction has deleted the key')
+    return kv?.lease || expiry.ttl ? expiry : { keepTTL: expiry.keepTTL, ttl }
   }
 
   async #read(key: Uint8Array): Promise<KeyValue | undefined> {
@@ -164,13 +180,16 @@ export async function stm<T>(
   let tx = new TransactionContext(caller, space, options, new Map(), 0n)
   for (let conflicts = 1; ; conflicts++) {
     let next: TransactionContext | undefined
+    let isReading = true
     try {
       const result = await work(tx)
+      isReading = false
       next = await tx.commit()
       if (next === undefined) return result
     } catch (thrown) {
       // Start over if the revision being read was compacted.
-      if (!(thrown instanceof QuorateError && thrown.code === 'OUT_OF_RANGE')) throw thrown
+      if (!(isReading && thrown instanceof QuorateError && thrown.code === 'OUT_OF_RANGE'))
+        throw thrown
       next = new TransactionContext(caller, space, options, new Map(), 0n)
     }
     if (age() >= (options.timeout ?? caller.timeout))

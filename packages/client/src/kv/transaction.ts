@@ -4,6 +4,7 @@ import { withJSON } from '../base/stringify.ts'
 import type { Input } from '../base/wire.ts'
 import type { RequestOp, ResponseOp, TxnRequest, TxnResponse } from '../generated/messages.ts'
 import type { CallOptions } from '../transport/caller.ts'
+import type { LeaseFor } from './grant.ts'
 import { type Condition, type Operation, revisionOf, type WriteResult } from './operations.ts'
 
 type Operations = readonly Operation<unknown>[]
@@ -126,13 +127,11 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
     return this.#run(this, options)
   }
 
-  request(space: KeySpace): Input<TxnRequest> {
-    const requests = (operations: Operations): Input<RequestOp>[] =>
-      operations.map((operation) => ({ [`request_${operation.kind}`]: operation.request(space) }))
+  request(space: KeySpace, leaseFor: LeaseFor): Input<TxnRequest> {
     return {
       compare: this.#conditions.map((condition) => condition(space)),
-      success: requests(this.#then),
-      failure: requests(this.#else),
+      success: requestsOf(this.#then, space, leaseFor),
+      failure: requestsOf(this.#else, space, leaseFor),
     }
   }
 
@@ -148,6 +147,17 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
     const result = { succeeded, revision: revisionOf(response), results }
     return withJSON(result) as TransactionResult<Then, Else>
   }
+}
+
+/** Returns a branch of a transaction's request. */
+export function requestsOf(
+  operations: Operations,
+  space: KeySpace,
+  leaseFor: LeaseFor,
+): Input<RequestOp>[] {
+  return operations.map((operation) => ({
+    [`request_${operation.kind}`]: operation.request(space, leaseFor),
+  }))
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Calls that send a lease grant and a write together: `put` with `ttl`, `tryLock` and `lock`. */
+/** Calls that send a lease grant and a write together: writes with `ttl`, `tryLock` and `lock`. */
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { type Client, connect, op } from '../../src/index.ts'
 import { LeaseGrant, LeaseTimeToLive } from '../../src/rpc.ts'
@@ -96,6 +96,17 @@ describe.each(clusters)('$name', ({ name, start }) => {
       expect(await q.get(key).text()).toBe('ann')
     })
 
+    test('txn and stm send one grant for a TTL, together with the write', async () => {
+      const keys = [`a-${first}`, `b-${first}`]
+      const [txn, stm] = [racing(first), racing(first)]
+      await txn.client
+        .txn()
+        .then(...keys.map((key) => op.put(key, '', { ttl: HOUR })))
+        .commit()
+      await stm.client.stm((tx) => keys.map((key) => tx.put(key, '', { ttl: HOUR })))
+      expect([txn.sent, stm.sent]).toEqual([requests, requests])
+    })
+
     test.each(['tryLock', 'lock'] as const)('%s acquires a free lock', async (method) => {
       const { client, sent } = racing(first)
       await using lock = await client[method](`free-${first}`)
@@ -136,6 +147,50 @@ describe.each(clusters)('$name', ({ name, start }) => {
     for await (const _ of await q.watch('expires', { startRevision: revision, only: 'delete' }))
       break
     expect(await q.get('expires')).toBeNull()
+  })
+
+  test('a transaction revokes only the lease of the other branch, and does not wait', async () => {
+    const returned = Promise.withResolvers<void>()
+    const { client, sent, hasLease } = racing('grant', {
+      revoke: (send) => returned.promise.then(send),
+    })
+    const put = (ttl: number) => op.put('branch', 'kept', { ttl })
+    await client
+      .txn()
+      .then(
+        client
+          .txn()
+          .then(put(HOUR))
+          .else(put(2 * HOUR)),
+      )
+      .commit()
+    await expect.poll(hasLease).toBe(true)
+    returned.resolve()
+    await expect.poll(hasLease).toBe(false)
+    expect(sent.filter((kind) => kind === 'revoke')).toHaveLength(1)
+    expect(await q.get('branch').text()).toBe('kept')
+  })
+
+  test('stm grants nothing to keep the expiry of a key that it has read', async () => {
+    await q.put('window', '', { ttl: HOUR })
+    const fetch = vi.fn(globalThis.fetch)
+    await connect({ url: server.url, session: false, fetch }).stm(async (tx) => {
+      await tx.get('window')
+      tx.put('window', '', { ttl: HOUR, keepTTL: true })
+    })
+    expect(fetch.mock.calls.filter(([url]) => String(url).includes('/lease/'))).toEqual([])
+  })
+
+  test('if the lease expires before the write arrives, put grants another', async () => {
+    let writes = 0
+    const { client, lease } = racing('grant', {
+      async write(send) {
+        if (writes++ === 0) await expect.poll(async () => (await lease()).grantedTTL).toBe(0n)
+        return send()
+      },
+    })
+    const { revision } = await client.put('late', 'written', { ttl: 1 })
+    expect(await q.get('late', { revision }).text()).toBe('written')
   })
 
   test('put reports why the lease was not granted', async () => {

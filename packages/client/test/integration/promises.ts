@@ -5,7 +5,13 @@
 import { prefixEnd, toBytes } from '../../src/base/keys.ts'
 import { sleep } from '../../src/base/time.ts'
 import { type Client, type Mirror, op, type QuorateError, type Watcher } from '../../src/index.ts'
-import { LeaseRevoke, RoleGrantPermission, RoleRevokePermission } from '../../src/rpc.ts'
+import {
+  LeaseKeepAlive,
+  LeaseRevoke,
+  LeaseTimeToLive,
+  RoleGrantPermission,
+  RoleRevokePermission,
+} from '../../src/rpc.ts'
 import type { ErrorPage, Network } from './network.ts'
 
 interface World {
@@ -278,6 +284,94 @@ const LOCKS: Record<string, Case> = {
   },
 }
 
+/** Returns the TTL that each key's lease was granted with, or 0 if the key is permanent. */
+async function grantedTTLs(q: Client): Promise<Record<string, number>> {
+  const ttls: Record<string, number> = {}
+  for (const { key, lease: ID } of await q.getAll(ALL))
+    ttls[key] = Number(ID && (await q.call(LeaseTimeToLive, { ID })).grantedTTL)
+  return ttls
+}
+
+const TTLS: Record<string, Case> = {
+  'a keepalive does not extend the lease of a ttl, but does extend the others': {
+    notOnEtcd: 'it has no fixed leases',
+    async run({ q }) {
+      const ttl = 600
+      await q.put('a', '', { ttl })
+      await q
+        .txn()
+        .then(op.put('b', '', { ttl }))
+        .commit()
+      await q.stm((tx) => tx.put('c', '', { ttl }))
+      await q.put('d', '', { lease: await q.lease(ttl) })
+      await q.election('e').campaign('', { ttl })
+      await q.lock('f', { ttl })
+      await sleep(2000)
+      const renewals = (await q.getAll(ALL)).map(({ lease }) =>
+        q.call(LeaseKeepAlive, { ID: lease }),
+      )
+      return (await Promise.all(renewals)).map(({ TTL }) => TTL === 600n)
+    },
+    expected: [false, false, false, true, true, true],
+  },
+  'ttl works in both branches of nested transactions': {
+    async run({ q }) {
+      const put = (key: string, ttl?: number) => op.put(key, '', { ttl })
+      const failing = q.txn().if(op.compare('none', 'version', '>', 0))
+      const first = failing.then(put('x', 700)).else(put('b', 800))
+      const second = q.txn().then(put('c', 700), put('d')).else(put('y', 900))
+      await failing.then(put('z', 500)).else(put('a', 600), first, second).commit()
+      return grantedTTLs(q)
+    },
+    expected: { a: 600, b: 800, c: 700, d: 0 },
+  },
+  'keepTTL keeps an expiry, and never creates a permanent key': {
+    async run({ q }) {
+      const keepTTL = true
+      await q.put('a', '1', { ttl: 600, keepTTL })
+      await q.put('a', '2', { keepTTL })
+      const { previous, revision } = await q.put('a', '3', { ttl: 700, keepTTL, previous: true })
+      const isLatest = revision === (await q.get('a'))?.revision
+      await q.put('b', '')
+      await q.put('b', '', { ttl: 800, keepTTL, if: op.compare('b', 'version', '==', 1) })
+      const missing = await thrown('reason', () => q.put('c', '', { keepTTL }))
+      return [previous?.text(), isLatest, missing, await grantedTTLs(q)]
+    },
+    expected: ['2', true, 'keyNotFound', { a: 600, b: 800 }],
+  },
+  'a counter in stm keeps its window, and starts a new one if it expires before the commit': {
+    async run({ q, other }) {
+      const count = async (ttl: number, expires = false) => {
+        await q.stm(async (tx) => {
+          const entry = await tx.get('k')
+          if (entry && expires) await other.call(LeaseRevoke, { ID: entry.lease })
+          tx.put('k', String(Number(entry?.text() ?? 0) + 1), { ttl, keepTTL: true })
+        })
+        return `${await q.get('k').text()} in ${Object.values(await grantedTTLs(q))}`
+      }
+      return [await count(600), await count(700), await count(800, true)]
+    },
+    expected: ['1 in 600', '2 in 600', '1 in 800'],
+  },
+  'keepTTL in stm follows the earlier writes of its attempt': {
+    async run({ q }) {
+      await q.stm((tx) => [...'abcd'].map((key) => tx.put(key, '', { ttl: 600 })))
+      await q.stm((tx) => {
+        tx.put('b', '', { ttl: 700 })
+        tx.put('c', '')
+        tx.delete('d')
+        for (const key of 'abcde') tx.put(key, '', { ttl: 800, keepTTL: true })
+      })
+      return grantedTTLs(q)
+    },
+    expected: { a: 600, b: 700, c: 800, d: 800, e: 800 },
+  },
+  'stm reports a ttl that is too long, and does not retry': {
+    run: ({ q }) => thrown('code', () => q.stm((tx) => tx.put('k', '', { ttl: 1e10 }))),
+    expected: 'OUT_OF_RANGE',
+  },
+}
+
 function outageCases(page: ErrorPage): Record<string, Case> {
   const name = `${page.status} ${page.body}`
   return {
@@ -324,7 +418,7 @@ function outageCases(page: ErrorPage): Record<string, Case> {
 }
 
 export const CASES: Record<string, Case> = Object.assign(
-  { ...WATCHES, ...LOCKS },
+  { ...WATCHES, ...LOCKS, ...TTLS },
   ...ERROR_PAGES.map(outageCases),
 )
 

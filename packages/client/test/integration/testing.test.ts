@@ -64,6 +64,19 @@ test('advance() expires a lock, and the former holder’s writes are rejected', 
   })
 })
 
+test('advance() expires a key with a TTL on time, also after a failover', async () => {
+  await using cluster = await testCluster()
+  const q = cluster.connect()
+  for (const hasFailover of [false, true]) {
+    await q.put('invite', 'pending', { ttl: 3600 })
+    await cluster.advance(3000_000)
+    if (hasFailover) await cluster.killLeader()
+    expect(await q.get('invite').text()).toBe('pending')
+    await cluster.advance(600_001)
+    expect(await q.get('invite')).toBe(null)
+  }
+})
+
 test('advance() and leader() fail immediately without a quorum', async () => {
   await using cluster = await testCluster()
   await cluster.connect().lease(30)
