@@ -61,9 +61,13 @@ export function revisionBytes(main: Revision, sub = 0): Uint8Array {
   return bytes
 }
 
-/** Encodes a lease as a bucket entry. The key is the lease ID and the value is a leasepb.Lease. */
-export function leaseEntry(id: LeaseId, ttl: number): readonly [Uint8Array, Uint8Array] {
-  return [leaseBytes(id), encode('StoredLease', { ID: id, TTL: ttl })]
+/** Encodes a lease as its ID and a leasepb.Lease. `deadline` is 0 unless the lease is fixed. */
+export function leaseEntry(
+  id: LeaseId,
+  ttl: number,
+  deadline: number,
+): readonly [Uint8Array, Uint8Array] {
+  return [leaseBytes(id), encode('StoredLease', { ID: id, TTL: ttl, quorateDeadline: deadline })]
 }
 
 /** Encodes an authpb.User. Like etcd, it writes `options` even if none are set. */

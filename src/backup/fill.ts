@@ -74,9 +74,10 @@ export class FillPass<B extends Sized> {
     const chunk = quorate.storage.BackupChunk.decode(data)
     if (chunk.format !== BACKUP_FORMAT) throw Errors.versionMismatch()
     this.#putKeys(this.#database, chunk)
-    for (const { id, ttl } of chunk.leases) {
+    for (const { id, ttl, fixed, due } of chunk.leases) {
       this.#open('lease')
-      this.#database.putBytes(...leaseEntry(leaseIdFromBytes(id ?? EMPTY), toNumber(ttl)))
+      const deadline = fixed ? toNumber(due) : 0
+      this.#database.putBytes(...leaseEntry(leaseIdFromBytes(id ?? EMPTY), toNumber(ttl), deadline))
     }
     for (const { kind, key, data } of chunk.auth) {
       const row = { kind: kind ?? 0, key: key ?? EMPTY, data: data ?? EMPTY }

@@ -164,15 +164,17 @@ export function parseUint64(value: Uint8Array | undefined): number {
   return value === undefined || value.length !== 8 ? 0 : readUint64(value, 0)
 }
 
-/**
- * Decodes a leasepb.Lease. `remaining` is the time left in seconds, and defaults to the full TTL if
- * the file does not record it.
- */
-export function parseLease({ value }: BucketEntry): {
+export interface ParsedLease {
   readonly id: LeaseId
   readonly ttl: number
+  /** The time left in seconds. It is the full TTL if the file does not record it. */
   readonly remaining: number
-} {
+  /** When a fixed lease ends, in milliseconds since the epoch. 0 for other leases. */
+  readonly deadline: number
+}
+
+/** Decodes a leasepb.Lease. */
+export function parseLease({ value }: BucketEntry): ParsedLease {
   const lease = decodeOrThrow(() => decode('StoredLease', value))
   const [ttl, remaining] = [toSafeNumber(lease.TTL), toSafeNumber(lease.remainingTTL)]
   if (ttl > MAX_LEASE_TTL) throw new SnapshotError(`lease TTL of ${ttl} seconds is too large`)
@@ -180,6 +182,7 @@ export function parseLease({ value }: BucketEntry): {
     id: leaseId(lease.ID),
     ttl,
     remaining: remaining > 0 ? Math.min(remaining, ttl) : ttl,
+    deadline: toSafeNumber(lease.quorateDeadline),
   }
 }
 

@@ -30,6 +30,7 @@ import { API_KEY_PREFIX, CACHE_LIFETIME_KEY, uint64Bytes } from './buckets.ts'
 import {
   checkRevision,
   checkVersion,
+  type ParsedLease,
   parseAlarm,
   parseApiKeyRow,
   parseCacheLifetime,
@@ -59,7 +60,7 @@ export interface RestoreOptions {
   /** The newest supported storage version, such as "3.7.0". */
   readonly storageVersion: string
   /**
-   * The current time in milliseconds since the epoch. Restored leases count down from this time.
+   * The current time in milliseconds since the epoch. Ordinary leases count down from this time.
    */
   readonly now: number
   readonly chunkRows: number
@@ -282,20 +283,14 @@ class ChunkBuilder {
     this.#rows.push({ rev: revision, idx: INDEX, entries })
   }
 
-  addLease({
-    id,
-    ttl,
-    remaining,
-  }: {
-    readonly id: bigint
-    readonly ttl: number
-    readonly remaining: number
-  }): void {
+  addLease({ id, ttl, remaining, deadline }: ParsedLease): void {
+    const latest = this.#options.now + remaining * 1000
     this.#leases.push({
       id: uint64Bytes(BigInt.asUintN(64, id)),
       ttl,
       index: INDEX,
-      due: this.#options.now + remaining * 1000,
+      // No deadline in the file can make a lease outlive its TTL.
+      ...(deadline > 0 ? { due: Math.min(deadline, latest), fixed: true } : { due: latest }),
     })
     this.#count++
     this.#bytes += 24

@@ -7,6 +7,7 @@ export { Lessor, type SweepCause } from './lessor.ts'
 export {
   attach,
   capDueTimes,
+  countOverdueKeys,
   type DueCursor,
   detach,
   detachAll,
@@ -29,4 +30,5 @@ export {
   removeLease,
   setDue,
   stageLease,
+  unfixLeases,
 } from './table.ts'

@@ -21,6 +21,8 @@ import {
   RESTORE_CHUNK_BYTES,
   RESTORE_PAGE_BYTES,
 } from '../../src/limits.ts'
+import { quorate } from '../../src/proto/generated/storage.js'
+import { toNumber } from '../../src/proto/int64.ts'
 import { ReverseWriter } from '../../src/proto/wire.ts'
 import { MAX_REVISION, revision } from '../../src/types.ts'
 import { bytes } from '../harness/encoding.ts'
@@ -100,8 +102,8 @@ async function readChunks(file: Uint8Array, bump = 0): Promise<Uint8Array[]> {
 }
 
 const damaged = bytes('\xff\xff\xff\xff')
-const lease = (ttl: number): Buckets => ({
-  lease: [[uint64Bytes(1n), message({ 1: 1n, 2: BigInt(ttl) })]],
+const lease = (ttl: number, deadline = 0n): Buckets => ({
+  lease: [[uint64Bytes(1n), message({ 1: 1n, 2: BigInt(ttl), 110: deadline })]],
 })
 const auth = (revision: number): Buckets => ({
   auth: [[bytes('authRevision'), uint64Bytes(BigInt(revision))]],
@@ -137,6 +139,12 @@ describe('a restore accepts', () => {
   })
 })
 
+it('a restore limits a deadline to the TTL of its lease', async () => {
+  const [chunk = EMPTY] = await readChunks(buildFile(lease(60, 2n ** 52n)))
+  const { leases } = quorate.storage.SnapshotChunk.decode(chunk)
+  expect(leases.map(({ fixed, due }) => [fixed, toNumber(due)])).toEqual([[true, 60_000]])
+})
+
 describe('a restore rejects', () => {
   it.each<[string, Buckets, number?]>([
     ['a revision above the limit', { key: [key({ main: MAX_RESTORED_REVISION + 1 })] }],
@@ -161,6 +169,8 @@ describe('a restore rejects', () => {
       { key: [key({ version: 2n ** 53n - 1n })] },
     ],
     ['a sub-revision above the limit', { key: [key({ sub: MAX_SUB_REVISION + 1 })] }],
+    ['a negative lease deadline', lease(60, -1n)],
+    ['a lease deadline above the largest safe integer', lease(60, 2n ** 53n)],
     ['a lease TTL above the limit', lease(MAX_LEASE_TTL + 1)],
     [
       'a value larger than any request',

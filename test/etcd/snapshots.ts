@@ -52,7 +52,11 @@ async function fill(url: string, steps: number): Promise<void> {
       `${2n ** 62n + BigInt(int(1000))}`,
       `-${1 + int(1000)}`,
     )
-    const { ID } = await callApi(url, '/v3/lease/grant', { ID: id, TTL: String(3600 + int(1000)) })
+    const { ID } = await callApi(url, '/v3/lease/grant', {
+      ID: id,
+      TTL: String(3600 + int(1000)),
+      quorate_fixed: i % 2 === 0,
+    })
     if (typeof ID === 'string') leases.push(ID)
   }
   const lease = (): Json => maybe(20, () => ({ lease: pick('0', ...leases) }))

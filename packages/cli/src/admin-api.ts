@@ -138,6 +138,7 @@ export interface Restored {
   readonly cluster: string
   readonly revision: string
   readonly api_keys?: readonly ListedApiKey[]
+  readonly warnings?: readonly string[]
 }
 
 /** Restores a backup into the cluster named by `--cluster-name`, and shows progress. */

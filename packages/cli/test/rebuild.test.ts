@@ -27,7 +27,7 @@ test('restores each listed cluster from the owner’s newest backup, if the clus
     if (path.startsWith('/clusters/there/restore'))
       response.writeHead(409, { 'quorate-reason': 'clusterExists' })
     else if (request.method === 'POST') restores.push(path.replace('progress=true&', ''))
-    response.end(JSON.stringify(RESPONSES[path] ?? {}))
+    response.end(JSON.stringify(RESPONSES[path] ?? { warnings: ['keys expire'] }))
   })
   const { out, err, code } = await quorate(['--endpoints', url, 'rebuild', 'default/1.db'])
   expect(restores).toEqual([
@@ -37,6 +37,7 @@ test('restores each listed cluster from the owner’s newest backup, if the clus
   ])
   expect(out).toContain('renewed: failed: its newest backup, renewed/2-aff.db, has a different')
   expect(out).toContain("tenant: failed: it has no backup by the deployment's owner")
+  expect(err).toContain('Warning: prod: keys expire\n')
   expect(out).toContain('there: skipped')
   expect([code, err]).toEqual([1, expect.stringContaining('Failed to restore renewed, tenant.')])
 })

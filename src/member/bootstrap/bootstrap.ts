@@ -132,7 +132,7 @@ export class Bootstrap {
       )
     }
     if (this.#introducing.size === 0) this.#introduceRemaining()
-    reply({})
+    reply(createdResponse(identity))
   }
 
   #startCreation(
@@ -242,7 +242,8 @@ export class Bootstrap {
       return errorResponse(Errors.alreadyCreated())
     const { revision, compactRevision } = store
     const sum = identity.sum ?? new Uint8Array(0)
-    const progress = { created: true, revision, compacted: compactRevision, sum }
+    const leases = identity.restoredLeases ?? null
+    const progress = { created: true, revision, compacted: compactRevision, sum, leases }
     return { body: quorate.member.RestoreProgress.encode(progress).finish() }
   }
 
@@ -258,7 +259,11 @@ export class Bootstrap {
     const finish = (): void => {
       if (this.#introducing.size > 0) return
       engine.campaign()
-      reply?.(failure === '' ? {} : { code: Code.Unavailable, message: failure })
+      reply?.(
+        failure === ''
+          ? createdResponse(engine.identity)
+          : { code: Code.Unavailable, message: failure },
+      )
     }
     for (const peer of others) {
       this.#introducing.add(peer.id)
@@ -414,4 +419,8 @@ export class Bootstrap {
       this.#parent.turn(() => this.#onIntroduced(peer, outcome)),
     )
   }
+}
+
+function createdResponse({ restoredLeases }: Identity): CallResponse {
+  return restoredLeases ? { body: restoredLeases } : {}
 }

@@ -6,14 +6,15 @@
 
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
 import { Code, EtcdError, invalidArgument } from '../../errors/index.ts'
+import { countOverdueKeys, unfixLeases } from '../../lease/index.ts'
 import { MAX_INITIAL_MEMBERS, PIPELINE_TIMEOUT_MS } from '../../limits.ts'
 import { openStore } from '../../mvcc/index.ts'
 import type { Ports, Sql } from '../../ports.ts'
-import type { quorate } from '../../proto/generated/member.js'
+import { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
 import type { ConfState } from '../../raft/index.ts'
 import { type ClusterId, clusterId, logIndex, memberId, NO_MEMBER, term } from '../../types.ts'
-import { OLDEST_FORMAT } from '../../version.ts'
+import { FIXED_LEASE_FORMAT, OLDEST_FORMAT } from '../../version.ts'
 import type { NewIdentity } from '../membership/introduce.ts'
 import { createLog } from '../storage/log-slots.ts'
 import {
@@ -56,8 +57,14 @@ export function initRestoredStorage(
   initial: NewIdentity,
   flags: quorate.member.IFlags,
 ): void {
-  const { sql } = ports
-  createMemberTable(sql, initial.identity, initial.membership, initial.conf)
+  const { sql, clock } = ports
+  // The format was not known yet when the leases were imported.
+  const restoredLeases = quorate.member.RestoredLeases.encode(
+    initial.identity.format < FIXED_LEASE_FORMAT
+      ? { unfixed: unfixLeases(sql, clock.now()) }
+      : { overdueKeys: countOverdueKeys(sql, clock.now()) },
+  ).finish()
+  createMemberTable(sql, { ...initial.identity, restoredLeases }, initial.membership, initial.conf)
   createLog(sql, RESTORED_INDEX, RESTORED_TERM)
   saveHardState(sql, {
     term: RESTORED_TERM,

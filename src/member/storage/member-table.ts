@@ -65,6 +65,8 @@ export interface Identity {
    * creator.
    */
   readonly sum?: Uint8Array
+  /** That restore's encoded RestoredLeases. */
+  readonly restoredLeases?: Uint8Array
 }
 
 export interface FormerCluster {
@@ -154,6 +156,7 @@ export function saveIdentity(sql: Sql, identity: Identity): void {
       unnotified: f.unnotified.map(memberToWire),
     })),
     ...(identity.sum === undefined ? {} : { sum: identity.sum }),
+    restoredLeases: identity.restoredLeases ?? null,
     format: identity.format,
   }
   write(sql, 'identity', quorate.member.Identity.encode(wire).finish())
@@ -193,6 +196,7 @@ export function loadIdentity(sql: Sql): Identity {
       unnotified: (f.unnotified ?? []).map(memberFromWire),
     })),
     ...(wire.sum.length > 0 ? { sum: wire.sum } : {}),
+    ...(wire.restoredLeases.length > 0 && { restoredLeases: wire.restoredLeases }),
   }
 }
 

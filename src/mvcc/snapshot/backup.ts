@@ -282,7 +282,7 @@ export class Backup implements ExportHold {
     const last = from.lease.length === 0 ? null : leaseIdFromBytes(from.lease)
     const stored = listGranted(this.#store.sql, last, this.header.index, BACKUP_PAGE_LEASES)
     const page = [...stored, ...this.#revoked]
-      .map(({ id, ttl }) => ({ id: leaseBytes(id), ttl }))
+      .map(({ id, ttl, fixed, due }) => ({ id: leaseBytes(id), ttl, ...(fixed && { fixed, due }) }))
       .filter(({ id }) => compareBytes(id, from.lease) > 0)
       .sort((a, b) => compareBytes(a.id, b.id))
       .slice(0, BACKUP_PAGE_LEASES)

@@ -691,6 +691,7 @@ export interface Messages {
     readonly ID: bigint
     readonly TTL: bigint
     readonly remainingTTL: bigint
+    readonly quorateDeadline: bigint
   }
   StoredUser: {
     readonly name: string
@@ -1405,6 +1406,7 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'ID', number: 1, type: 'int64' },
     { name: 'TTL', number: 2, type: 'int64' },
     { name: 'remainingTTL', number: 3, type: 'int64' },
+    { name: 'quorate_deadline', number: 110, type: 'int64' },
   ],
   StoredUser: [
     { name: 'name', number: 1, type: 'string' },

@@ -2195,6 +2195,9 @@ export namespace quorate {
             /** RestoreProgress sum. */
             sum: Uint8Array;
 
+            /** RestoreProgress leases. */
+            leases: Uint8Array;
+
             /**
              * Encodes the specified RestoreProgress message. Does not implicitly {@link quorate.member.RestoreProgress.verify|verify} messages.
              * @param message RestoreProgress message or plain object to encode
@@ -2234,12 +2237,78 @@ export namespace quorate {
                 /** RestoreProgress sum */
                 sum?: (Uint8Array|null);
 
+                /** RestoreProgress leases */
+                leases?: (Uint8Array|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a RestoreProgress. */
             type $Shape = quorate.member.RestoreProgress.$Properties;
+        }
+
+        /**
+         * Properties of a RestoredLeases.
+         * @deprecated Use quorate.member.RestoredLeases.$Properties instead.
+         */
+        interface IRestoredLeases extends quorate.member.RestoredLeases.$Properties {
+        }
+
+        /** Represents a RestoredLeases. */
+        class RestoredLeases {
+
+            /**
+             * Constructs a new RestoredLeases.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: quorate.member.RestoredLeases.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RestoredLeases overdueKeys. */
+            overdueKeys: number;
+
+            /** RestoredLeases unfixed. */
+            unfixed: number;
+
+            /**
+             * Encodes the specified RestoredLeases message. Does not implicitly {@link quorate.member.RestoredLeases.verify|verify} messages.
+             * @param message RestoredLeases message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: quorate.member.RestoredLeases.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RestoredLeases message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {quorate.member.RestoredLeases & quorate.member.RestoredLeases.$Shape} RestoredLeases
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.RestoredLeases & quorate.member.RestoredLeases.$Shape;
+        }
+
+        namespace RestoredLeases {
+
+            /** Properties of a RestoredLeases. */
+            interface $Properties {
+
+                /** RestoredLeases overdueKeys */
+                overdueKeys?: (number|null);
+
+                /** RestoredLeases unfixed */
+                unfixed?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RestoredLeases. */
+            type $Shape = quorate.member.RestoredLeases.$Properties;
         }
 
         /**
@@ -3287,6 +3356,9 @@ export namespace quorate {
             /** Identity sum. */
             sum: Uint8Array;
 
+            /** Identity restoredLeases. */
+            restoredLeases: Uint8Array;
+
             /** Identity format. */
             format: number;
 
@@ -3349,6 +3421,9 @@ export namespace quorate {
 
                 /** Identity sum */
                 sum?: (Uint8Array|null);
+
+                /** Identity restoredLeases */
+                restoredLeases?: (Uint8Array|null);
 
                 /** Identity format */
                 format?: (number|null);

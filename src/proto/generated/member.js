@@ -5353,6 +5353,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [revision] RestoreProgress revision
              * @property {number|Long|null} [compacted] RestoreProgress compacted
              * @property {Uint8Array|null} [sum] RestoreProgress sum
+             * @property {Uint8Array|null} [leases] RestoreProgress leases
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -5425,6 +5426,14 @@ export const quorate = $root.quorate = (() => {
             RestoreProgress.prototype.sum = $util.newBuffer([]);
 
             /**
+             * RestoreProgress leases.
+             * @member {Uint8Array} leases
+             * @memberof quorate.member.RestoreProgress
+             * @instance
+             */
+            RestoreProgress.prototype.leases = $util.newBuffer([]);
+
+            /**
              * Encodes the specified RestoreProgress message. Does not implicitly {@link quorate.member.RestoreProgress.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.RestoreProgress
@@ -5450,6 +5459,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 52, wireType 0 =*/416).sint64(message.compacted);
                 if (message.sum != null && $Object.hasOwnProperty.call(message, "sum") && message.sum.length)
                     writer.uint32(/* id 53, wireType 2 =*/426).bytes(message.sum);
+                if (message.leases != null && $Object.hasOwnProperty.call(message, "leases") && message.leases.length)
+                    writer.uint32(/* id 54, wireType 2 =*/434).bytes(message.leases);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -5539,6 +5550,15 @@ export const quorate = $root.quorate = (() => {
                                 delete message.sum;
                             continue;
                         }
+                    case 54: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.leases = value;
+                            else
+                                delete message.leases;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -5557,6 +5577,162 @@ export const quorate = $root.quorate = (() => {
             };
 
             return RestoreProgress;
+        })();
+
+        member.RestoredLeases = (function() {
+
+            /**
+             * Properties of a RestoredLeases.
+             * @typedef {Object} quorate.member.RestoredLeases.$Properties
+             * @property {number|null} [overdueKeys] RestoredLeases overdueKeys
+             * @property {number|null} [unfixed] RestoredLeases unfixed
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RestoredLeases.
+             * @memberof quorate.member
+             * @interface IRestoredLeases
+             * @augments quorate.member.RestoredLeases.$Properties
+             * @deprecated Use quorate.member.RestoredLeases.$Properties instead.
+             */
+
+            /**
+             * Shape of a RestoredLeases.
+             * @typedef {quorate.member.RestoredLeases.$Properties} quorate.member.RestoredLeases.$Shape
+             */
+
+            /**
+             * Constructs a new RestoredLeases.
+             * @memberof quorate.member
+             * @classdesc Represents a RestoredLeases.
+             * @constructor
+             * @param {quorate.member.RestoredLeases.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RestoredLeases = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RestoredLeases overdueKeys.
+             * @member {number} overdueKeys
+             * @memberof quorate.member.RestoredLeases
+             * @instance
+             */
+            RestoredLeases.prototype.overdueKeys = 0;
+
+            /**
+             * RestoredLeases unfixed.
+             * @member {number} unfixed
+             * @memberof quorate.member.RestoredLeases
+             * @instance
+             */
+            RestoredLeases.prototype.unfixed = 0;
+
+            /**
+             * Encodes the specified RestoredLeases message. Does not implicitly {@link quorate.member.RestoredLeases.verify|verify} messages.
+             * @function encode
+             * @memberof quorate.member.RestoredLeases
+             * @static
+             * @param {quorate.member.RestoredLeases.$Properties} message RestoredLeases message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RestoredLeases.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.overdueKeys != null && $Object.hasOwnProperty.call(message, "overdueKeys") && message.overdueKeys !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.overdueKeys);
+                if (message.unfixed != null && $Object.hasOwnProperty.call(message, "unfixed") && message.unfixed !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.unfixed);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RestoredLeases message from the specified reader or buffer.
+             * @function decode
+             * @memberof quorate.member.RestoredLeases
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {quorate.member.RestoredLeases & quorate.member.RestoredLeases.$Shape} RestoredLeases
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RestoredLeases.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.quorate.member.RestoredLeases();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.overdueKeys = value;
+                            else
+                                delete message.overdueKeys;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.unfixed = value;
+                            else
+                                delete message.unfixed;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RestoredLeases;
         })();
 
         member.Restored = (function() {
@@ -8228,6 +8404,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [origin] Identity origin
              * @property {Array.<quorate.member.FormerCluster.$Properties>|null} [formerClusters] Identity formerClusters
              * @property {Uint8Array|null} [sum] Identity sum
+             * @property {Uint8Array|null} [restoredLeases] Identity restoredLeases
              * @property {number|null} [format] Identity format
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -8358,6 +8535,14 @@ export const quorate = $root.quorate = (() => {
             Identity.prototype.sum = $util.newBuffer([]);
 
             /**
+             * Identity restoredLeases.
+             * @member {Uint8Array} restoredLeases
+             * @memberof quorate.member.Identity
+             * @instance
+             */
+            Identity.prototype.restoredLeases = $util.newBuffer([]);
+
+            /**
              * Identity format.
              * @member {number} format
              * @memberof quorate.member.Identity
@@ -8406,6 +8591,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 51, wireType 1 =*/409).fixed64(message.origin);
                 if (message.sum != null && $Object.hasOwnProperty.call(message, "sum") && message.sum.length)
                     writer.uint32(/* id 52, wireType 2 =*/418).bytes(message.sum);
+                if (message.restoredLeases != null && $Object.hasOwnProperty.call(message, "restoredLeases") && message.restoredLeases.length)
+                    writer.uint32(/* id 53, wireType 2 =*/426).bytes(message.restoredLeases);
                 if (message.format != null && $Object.hasOwnProperty.call(message, "format") && message.format !== 0)
                     writer.uint32(/* id 90, wireType 0 =*/720).uint32(message.format);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -8557,6 +8744,15 @@ export const quorate = $root.quorate = (() => {
                                 message.sum = value;
                             else
                                 delete message.sum;
+                            continue;
+                        }
+                    case 53: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.restoredLeases = value;
+                            else
+                                delete message.restoredLeases;
                             continue;
                         }
                     case 90: {

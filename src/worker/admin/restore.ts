@@ -57,6 +57,8 @@ interface InitialState {
   readonly compacted: number
   /** The SHA-256 of the database that it was restored from. Empty if unknown. */
   readonly sum: Uint8Array
+  /** An encoded RestoredLeases. */
+  readonly leases: Uint8Array
 }
 
 /**
@@ -96,16 +98,18 @@ class Restore<E> {
    * null.
    */
   async start(): Promise<InitialState | null> {
-    const { created, revision, compacted, sum } = await this.#repeatStep({
+    const { created, revision, compacted, sum, leases } = await this.#repeatStep({
       start: true,
       cluster: fromU64(this.#record.id),
     })
-    return created ? { revision: toNumber(revision), compacted: toNumber(compacted), sum } : null
+    return created
+      ? { revision: toNumber(revision), compacted: toNumber(compacted), sum, leases }
+      : null
   }
 
   /** Creates the cluster. If it exists, initializes the members that are still uninitialized. */
-  async createCluster(restored?: quorate.member.IRestored): Promise<void> {
-    bodyOrThrow(await this.#context.ports.create(this.#record, this.#context, restored))
+  async createCluster(restored?: quorate.member.IRestored): Promise<Uint8Array> {
+    return bodyOrThrow(await this.#context.ports.create(this.#record, this.#context, restored))
   }
 
   write(number: number, block: Uint8Array): Promise<Uint8Array> {
@@ -136,8 +140,13 @@ class Restore<E> {
         continue
       }
       await this.#repeatStep({ drop: true })
-      await this.createCluster({ id: this.#id, chunk: data, flags: state.flags, sum })
-      return { revision: state.revision, compacted: state.compacted, sum }
+      const leases = await this.createCluster({
+        id: this.#id,
+        chunk: data,
+        flags: state.flags,
+        sum,
+      })
+      return { revision: state.revision, compacted: state.compacted, sum, leases }
     }
     throw new Error('the snapshot ended without a last chunk')
   }
@@ -192,7 +201,7 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
         extraParams,
         create,
       }))
-    const { revision, compacted } =
+    const { revision, compacted, leases } =
       created ?? (await earlierResult(new Restore(context, record), source, record))
     const { apiKeys, warnings } = await restoredApiKeys(context)
     return jsonResponse({
@@ -200,10 +209,25 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
       revision: String(revision),
       compact_revision: String(compacted),
       ...(apiKeys.length > 0 && { api_keys: apiKeys }),
-      ...warningsToJSON(record, context.isLoopback, [...(replaced?.warnings ?? []), ...warnings]),
+      ...warningsToJSON(record, context.isLoopback, [
+        ...(replaced?.warnings ?? []),
+        ...leaseWarnings(leases),
+        ...warnings,
+      ]),
     })
   }
   return query.get('progress') === 'true' ? withProgress(work) : work(() => {})
+}
+
+function leaseWarnings(leases: Uint8Array): string[] {
+  const { overdueKeys, unfixed } = quorate.member.RestoredLeases.decode(leases)
+  if (unfixed > 0)
+    return [
+      `this cluster's format has no fixed leases, so ${unfixed} of the backup's leases lost the deadline and restarted with the full TTL. To keep deadlines, run "quorate upgrade finalize" and restore again`,
+    ]
+  return overdueKeys > 0
+    ? [`${overdueKeys} of the backup's keys will expire now, because the TTL has passed`]
+    : []
 }
 
 /** Lists the new cluster's API keys. The restore has succeeded, so a failure is only a warning. */
@@ -232,7 +256,7 @@ async function earlierResult<E>(
   source: Source,
   { name }: ClusterRecord,
 ): Promise<Omit<InitialState, 'sum'>> {
-  const before = (await attempt.start()) ?? { revision: 0, compacted: 0, sum: EMPTY }
+  const before = (await attempt.start()) ?? { revision: 0, compacted: 0, sum: EMPTY, leases: EMPTY }
   // For a backup in the bucket, the idempotency key already covers which object was used.
   if ('upload' in source && !(await isSameSnapshot(source, before)))
     throw new EtcdError(

@@ -15,6 +15,7 @@ import { type Globals, globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { describeApiKeys } from '../output/api-keys.ts'
 import { show } from '../output/show.ts'
+import { printWarnings } from '../placement.ts'
 
 /** A cluster in the list that is stored with a backup of the default cluster. */
 interface ListedCluster {
@@ -129,7 +130,10 @@ async function restore(
   try {
     // Progress lines keep the connection from going idle during a long restore.
     const url = `${path}&${new URLSearchParams(query)}`
-    const { api_keys: keys } = await adminRequest<Restored>(globals, url, { onLine: () => {} })
+    const { api_keys: keys, warnings } = await adminRequest<Restored>(globals, url, {
+      onLine: () => {},
+    })
+    printWarnings({ warnings: warnings?.map((text) => `${cluster}: ${text}`) })
     const suffix = keys ? `, with the API keys ${describeApiKeys(keys)}` : ''
     return { cluster, result: 'restored', detail: query.from + suffix }
   } catch (error) {

@@ -138,9 +138,10 @@ async function bootstrapCluster({ socket, snapshot, password, log }: Supervision
     password,
     file: snapshot,
   }).catch(({ message }: Error) => ({ status: 503, body: message }))
-  if (status < 300)
+  if (status < 300) {
     log('info', 'bootstrapped the cluster', snapshot === '' ? {} : { from: snapshot })
-  else if (snapshot !== '' && status < 500) {
+    if (snapshot !== '') for (const warning of JSON.parse(body).warnings ?? []) log('warn', warning)
+  } else if (snapshot !== '' && status < 500) {
     log('fatal', `--initial-snapshot: ${body.trim()}`)
     process.exit(1)
   } else {

@@ -1,0 +1,68 @@
+/** Fixed leases in a backup, restored on every route. */
+// @module-tag slow
+import { expect, test } from 'vitest'
+import { FIXED_LEASE_FORMAT } from '../../../src/version.ts'
+import { Cluster } from '../../harness/cluster.ts'
+import '../../harness/digest.ts'
+import { b64 } from '../../harness/encoding.ts'
+import { useJumpingClock } from '../../harness/timers.ts'
+import { Deployment, type Json, LOCAL_ORIGIN, uniqueName } from '../deployment.ts'
+
+useJumpingClock()
+
+const OVERDUE = ["2 of the backup's keys will expire now, because the TTL has passed"]
+
+/** Returns a new deployment, and a function that restores a backup that is 200 seconds old. */
+async function setUp(maxFormat: number) {
+  const source = new Deployment()
+  for (const [ID, TTL, quorate_fixed, keys] of [
+    [1, 100, true, ['overdue1', 'overdue2', 'permanent']],
+    [2, 260, true, ['later']],
+    [3, 150, false, ['ordinary']],
+  ] as const) {
+    await source.ok('/v3/lease/grant', { ID, TTL, quorate_fixed })
+    for (const key of keys) await source.ok('/v3/kv/put', { key: b64(key), lease: ID })
+  }
+  await source.ok('/v3/kv/put', { key: b64('permanent') })
+  const body = await (await source.fetch('/snapshot')).arrayBuffer()
+  const d = new Deployment({}, LOCAL_ORIGIN, new Cluster({ config: () => ({ maxFormat }) }))
+  d.cluster.run(200_000)
+  const restore = async (path: string, headers = {}) =>
+    ((await (await d.fetch(path, { method: 'POST', body, headers })).json()) as Json).warnings
+  return { d, restore }
+}
+
+test.each([
+  ['the default cluster', '', ''],
+  ['a named cluster', `/clusters/${uniqueName()}`, ''],
+  ['a replacement', '', '?replace=true'],
+])('%s keeps the deadlines, and reports the overdue keys', async (_, path, query) => {
+  const { d, restore } = await setUp(FIXED_LEASE_FORMAT)
+  if (query) await d.ok('/v3/kv/put', { key: b64('old') })
+  expect(await restore(`${path}/restore${query}`)).toEqual(OVERDUE)
+  d.cluster.run(5000)
+  expect(await d.keys(path)).toEqual(['later', 'ordinary', 'permanent'])
+  d.cluster.run(70_000)
+  expect(await d.keys(path)).toEqual(['ordinary', 'permanent'])
+})
+
+test('a retry reports the same number after the keys have expired', async () => {
+  const { d, restore } = await setUp(FIXED_LEASE_FORMAT)
+  const path = `/clusters/${uniqueName()}/restore`
+  const headers = { 'quorate-request-id': 'ab'.repeat(16) }
+  await restore(path, headers)
+  d.cluster.run(5000)
+  for (const member of d.cluster.members) member.evict()
+  expect(await restore(path, headers)).toEqual(OVERDUE)
+})
+
+test('an older format restarts fixed leases as ordinary ones, and says so', async () => {
+  const { d, restore } = await setUp(FIXED_LEASE_FORMAT - 1)
+  expect(await restore('/restore')).toEqual([
+    expect.stringContaining("2 of the backup's leases lost the deadline"),
+  ])
+  d.cluster.run(80_000)
+  expect(await d.keys('')).toHaveLength(5)
+  d.cluster.run(40_000)
+  expect(await d.keys('')).toEqual(['later', 'ordinary', 'permanent'])
+})
