@@ -369,11 +369,16 @@ export class Backups {
 
 /**
  * Encodes a chunk for comparison. Its versions are concatenated, because the boundaries between
- * them depend on the row layout.
+ * them depend on the row layout. A member may correct a fixed lease's deadline at any time.
  */
 function contentOf({ body }: ICallResponse): Uint8Array {
   const chunk = storage.BackupChunk.decode(body ?? EMPTY)
-  return storage.BackupChunk.encode({ ...chunk, versions: [concat(chunk.versions)] }).finish()
+  const leases = chunk.leases.map(({ due, ...lease }) => lease)
+  return storage.BackupChunk.encode({
+    ...chunk,
+    leases,
+    versions: [concat(chunk.versions)],
+  }).finish()
 }
 
 /** Returns a fake member that replays the recorded responses. */
