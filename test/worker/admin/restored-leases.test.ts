@@ -1,7 +1,8 @@
 /** Fixed leases in a backup, restored on every route. */
 // @module-tag slow
-import { expect, test } from 'vitest'
+import { afterEach, expect, test } from 'vitest'
 import { FIXED_LEASE_FORMAT } from '../../../src/version.ts'
+import { forgetLocation } from '../../../src/worker/routing/cluster-locations.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import '../../harness/digest.ts'
 import { b64 } from '../../harness/encoding.ts'
@@ -9,23 +10,29 @@ import { useJumpingClock } from '../../harness/timers.ts'
 import { Deployment, type Json, LOCAL_ORIGIN, uniqueName } from '../deployment.ts'
 
 useJumpingClock()
+afterEach(() => forgetLocation('default', null))
 
 const OVERDUE = ["2 of the backup's keys will expire now, because the TTL has passed"]
 
 /** Returns a new deployment, and a function that restores a backup that is 200 seconds old. */
-async function setUp(maxFormat: number) {
+async function setUp(maxFormat: number, created = true) {
   const source = new Deployment()
   for (const [ID, TTL, quorate_fixed, keys] of [
-    [1, 100, true, ['overdue1', 'overdue2', 'permanent']],
-    [2, 260, true, ['later']],
-    [3, 150, false, ['ordinary']],
+    [1, 100, true, ['k-overdue1', 'k-overdue2', 'k-permanent']],
+    [2, 1000, true, ['k-later']],
+    [3, 900, false, ['k-ordinary']],
   ] as const) {
     await source.ok('/v3/lease/grant', { ID, TTL, quorate_fixed })
     for (const key of keys) await source.ok('/v3/kv/put', { key: b64(key), lease: ID })
   }
-  await source.ok('/v3/kv/put', { key: b64('permanent') })
+  await source.ok('/v3/kv/put', { key: b64('k-permanent') })
   const body = await (await source.fetch('/snapshot')).arrayBuffer()
-  const d = new Deployment({}, LOCAL_ORIGIN, new Cluster({ config: () => ({ maxFormat }) }))
+  forgetLocation('default', null)
+  const d = new Deployment(
+    {},
+    LOCAL_ORIGIN,
+    new Cluster({ created, seed: 2, config: () => ({ maxFormat }) }),
+  )
   d.cluster.run(200_000)
   const restore = async (path: string, headers = {}) =>
     ((await (await d.fetch(path, { method: 'POST', body, headers })).json()) as Json).warnings
@@ -37,13 +44,12 @@ test.each([
   ['a named cluster', `/clusters/${uniqueName()}`, ''],
   ['a replacement', '', '?replace=true'],
 ])('%s keeps the deadlines, and reports the overdue keys', async (_, path, query) => {
-  const { d, restore } = await setUp(FIXED_LEASE_FORMAT)
-  if (query) await d.ok('/v3/kv/put', { key: b64('old') })
+  const { d, restore } = await setUp(FIXED_LEASE_FORMAT, path + query !== '')
   expect(await restore(`${path}/restore${query}`)).toEqual(OVERDUE)
   d.cluster.run(5000)
-  expect(await d.keys(path)).toEqual(['later', 'ordinary', 'permanent'])
-  d.cluster.run(70_000)
-  expect(await d.keys(path)).toEqual(['ordinary', 'permanent'])
+  expect(await d.keys(path)).toEqual(['k-later', 'k-ordinary', 'k-permanent'])
+  d.cluster.run(1_010_000 - d.cluster.loop.now)
+  expect(await d.keys(path)).toEqual(['k-ordinary', 'k-permanent'])
 })
 
 test('a retry reports the same number after the keys have expired', async () => {
@@ -57,12 +63,12 @@ test('a retry reports the same number after the keys have expired', async () => 
 })
 
 test('an older format restarts fixed leases as ordinary ones, and says so', async () => {
-  const { d, restore } = await setUp(FIXED_LEASE_FORMAT - 1)
+  const { d, restore } = await setUp(FIXED_LEASE_FORMAT - 1, false)
   expect(await restore('/restore')).toEqual([
     expect.stringContaining("2 of the backup's leases lost the deadline"),
   ])
   d.cluster.run(80_000)
   expect(await d.keys('')).toHaveLength(5)
   d.cluster.run(40_000)
-  expect(await d.keys('')).toEqual(['later', 'ordinary', 'permanent'])
+  expect(await d.keys('')).toEqual(['k-later', 'k-ordinary', 'k-permanent'])
 })
