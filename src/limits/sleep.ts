@@ -60,7 +60,7 @@ export const SLEEP_BYTES = 64 * KiB
  * The maximum number of rows that replaying a sleeping member's unflushed transactions and deletes
  * may visit. If exceeded: the member flushes before it sleeps.
  */
-export const SLEEP_ROWS = 96
+export const SLEEP_ROWS = 48
 
 /**
  * How long a leader that woke the cluster may defer the first entry of its term. This is longer

@@ -58,6 +58,13 @@ test.each([1n, 2n, 3n])('segments of any age yield the same window (seed %s)', (
   }
 })
 
+test('a segment is kept while its last entry is in the window', () => {
+  const db = new TestDb(WINDOW)
+  for (const count of [8, 1, 1, WINDOW - 3, 1, 1]) write(db, count)
+  db.crash()
+  expectWindow(db)
+})
+
 test('segments that are ahead of the store are ignored and then replaced', () => {
   const [ahead, db] = [new TestDb(WINDOW), new TestDb(WINDOW)]
   for (let i = 0; i < 60; i++) write(ahead, 1)
@@ -79,7 +86,7 @@ test('the first write after a snapshot saves the window', () => {
     db.store.importChunk(snapshot.chunk(at.cursor, 1000, 100_000).data)
   db.log.push(...sender.log)
   db.apply(put('k', 'v'), 100, requestIdOf(61))
-  db.crash()
   db.sql.run('UPDATE history SET entries = NULL')
+  db.crash()
   expectWindow(db)
 })
