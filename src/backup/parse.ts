@@ -106,7 +106,7 @@ export function parseVersion({ key, value }: BucketEntry): SnapshotVersion {
     if (kv.version < 1 || kv.modRev !== main)
       throw new SnapshotError('a key has an invalid version or mod revision')
     // A revision changes a key at most once.
-    if (kv.createRev < 0 || kv.createRev > main || kv.version > main)
+    if (kv.createRev < 1 || kv.createRev > main || kv.version > main)
       throw new SnapshotError(
         "a key's create revision or version is inconsistent with its mod revision",
       )

@@ -249,6 +249,20 @@ export const BUGS: readonly Bug[] = [
     'remove(x, scan.ended ? live : live.slice(1), i)',
   ),
   bug(
+    'omit the keys that were deleted after the revision of a read',
+    150,
+    'mvcc/tables/live-keys.ts',
+    'if (deleted.length === 0) return page',
+    'if (deleted.length >= 0) return page',
+  ),
+  bug(
+    'keep the create revision of a key that is created again',
+    150,
+    'mvcc/tables/versions.ts',
+    'if (newest.version <= 1) this',
+    'if (newest.version === 0) this',
+  ),
+  bug(
     'lose an in-progress sliced write on restart',
     250,
     'mvcc/write/batch.ts',

@@ -60,6 +60,17 @@ test('finalize needs confirmation, and finalizes the default cluster last', asyn
   expect(finalized).toEqual(['a {"format":5}', 'default {"format":5}'])
 })
 
+test('finalize prints the total cost of the index before it asks', async () => {
+  const cost = { max_rows_read: 250_000, rows_written: 60_000, bytes: 3e6 }
+  const members = [M1, { ...M1, name: 'm2', index_cost: cost }]
+  const { run, finalized } = await deployment({ default: 'ready', a: 'ready' }, members)
+  expect((await run('finalize')).err).toContain(`
+  Rows written  120,000 (120% of the free plan's daily limit)
+  Rows read     at most 500,000 (10% of the free plan's daily limit)
+  Storage       about 6 MB`)
+  expect(finalized).toEqual([])
+})
+
 test.each([
   ['blocked', 'a: member m2 is unreachable'],
   ['down', 'a: request timed out'],

@@ -111,13 +111,14 @@ export class StatusCalls {
   }
 
   #formatStatus(): Uint8Array {
-    const { flags, membership, safeMode } = this.#engine
+    const { flags, membership, safeMode, indexBuilder } = this.#engine
     return quorate.member.FormatStatus.encode({
       format: flags.format,
       maxFormat: flags.maxFormat,
       release: QUORATE_VERSION,
       addresses: memberAddresses(membership),
       safeMode: safeMode.isActive,
+      indexCost: indexBuilder.cost,
     }).finish()
   }
 

@@ -35,6 +35,7 @@ import { AutoCompact } from '../background/auto-compaction.ts'
 import { ClusterFormat } from '../background/cluster-format.ts'
 import { CorruptionCheck } from '../background/corruption-check.ts'
 import { HashRuns } from '../background/hash-run.ts'
+import { IndexBuilder } from '../background/index-builder.ts'
 import type { PhysicalCompaction } from '../background/physical-compaction.ts'
 import { RolloutDriver } from '../background/rollout-driver.ts'
 import { Events } from '../events/events.ts'
@@ -105,6 +106,7 @@ export class Engine {
   readonly pagePins: PagePins
   readonly hashes: HashRuns
   readonly physical: PhysicalCompaction
+  readonly indexBuilder: IndexBuilder = new IndexBuilder(this)
   readonly counters = new Counters()
   readonly deadlines: Deadlines
   readonly leases: Leases
@@ -245,6 +247,7 @@ export class Engine {
       this.removalNotices,
       this.leases,
       this.physical,
+      this.indexBuilder,
       this.hashes,
       this.transfers,
       this.leaderMover,

@@ -30,6 +30,7 @@ export type BusyReason =
   | 'longRead'
   | 'watches'
   | 'physicalCompaction'
+  | 'indexBuild'
   | 'snapshotSend'
   | 'formerState'
   | 'removedMember'

@@ -12,7 +12,7 @@ export type LiveIndex = (typeof NAMES)[number]
 /** The rows that a statement reads: those in an index, or all. */
 export type KeySource = LiveIndex | 'all'
 
-/** Unlike `version`, this column stays the same in an overwrite, which so writes no index row. */
+/** An overwrite changes `version` but not this column, so it writes no index row. */
 const IS_LIVE = 'create_rev > 0'
 const FIND = "SELECT name FROM sqlite_master WHERE type = 'index' AND name GLOB 'key_live_?'"
 

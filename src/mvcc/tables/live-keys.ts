@@ -14,6 +14,7 @@ import {
 import { type RowKey, rowBefore } from './history-table.ts'
 import { type NewestVersion, readKeys } from './key-table.ts'
 import { createLiveIndex, findLiveIndex, type KeySource, type LiveIndex } from './live-index.ts'
+import { readIndexAttempts, writeIndexAttempts } from './meta.ts'
 import { decodeRecords, recordToVersion } from './record.ts'
 import { afterRevision, beforeChange, isVisibleAt, type ReadPoint } from './versions.ts'
 
@@ -41,6 +42,7 @@ const DELETE_BYTES = 200
 export class LiveKeys {
   readonly #sql: Sql
   #index: LiveIndex | null
+  #buildAttempts: number | null = null
   /** All deletes after `#horizon`, oldest first. */
   #deletes: Delete[] = []
   #keyBytes = 0
@@ -58,6 +60,17 @@ export class LiveKeys {
 
   get hasIndex(): boolean {
     return this.#index !== null
+  }
+
+  /** How often this store has started to add the index to existing rows. */
+  get buildAttempts(): number {
+    this.#buildAttempts ??= readIndexAttempts(this.#sql)
+    return this.#buildAttempts
+  }
+
+  recordBuildAttempt(): void {
+    this.#buildAttempts = this.buildAttempts + 1
+    writeIndexAttempts(this.#sql, this.#buildAttempts)
   }
 
   buildIndex(): void {

@@ -5677,6 +5677,9 @@ export namespace quorate {
             /** FormatStatus safeMode. */
             safeMode: boolean;
 
+            /** FormatStatus indexCost. */
+            indexCost?: (quorate.member.IndexCost.$Properties|null);
+
             /**
              * Encodes the specified FormatStatus message. Does not implicitly {@link quorate.member.FormatStatus.verify|verify} messages.
              * @param message FormatStatus message or plain object to encode
@@ -5716,12 +5719,84 @@ export namespace quorate {
                 /** FormatStatus safeMode */
                 safeMode?: (boolean|null);
 
+                /** FormatStatus indexCost */
+                indexCost?: (quorate.member.IndexCost.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a FormatStatus. */
             type $Shape = quorate.member.FormatStatus.$Properties;
+        }
+
+        /**
+         * Properties of an IndexCost.
+         * @deprecated Use quorate.member.IndexCost.$Properties instead.
+         */
+        interface IIndexCost extends quorate.member.IndexCost.$Properties {
+        }
+
+        /** Represents an IndexCost. */
+        class IndexCost {
+
+            /**
+             * Constructs a new IndexCost.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: quorate.member.IndexCost.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** IndexCost maxRowsRead. */
+            maxRowsRead: (number|Long);
+
+            /** IndexCost rowsWritten. */
+            rowsWritten: (number|Long);
+
+            /** IndexCost bytes. */
+            bytes: (number|Long);
+
+            /**
+             * Encodes the specified IndexCost message. Does not implicitly {@link quorate.member.IndexCost.verify|verify} messages.
+             * @param message IndexCost message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: quorate.member.IndexCost.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IndexCost message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {quorate.member.IndexCost & quorate.member.IndexCost.$Shape} IndexCost
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.IndexCost & quorate.member.IndexCost.$Shape;
+        }
+
+        namespace IndexCost {
+
+            /** Properties of an IndexCost. */
+            interface $Properties {
+
+                /** IndexCost maxRowsRead */
+                maxRowsRead?: (number|Long|null);
+
+                /** IndexCost rowsWritten */
+                rowsWritten?: (number|Long|null);
+
+                /** IndexCost bytes */
+                bytes?: (number|Long|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an IndexCost. */
+            type $Shape = quorate.member.IndexCost.$Properties;
         }
 
         /**

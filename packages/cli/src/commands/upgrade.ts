@@ -24,7 +24,14 @@ interface MemberUpgrade {
   readonly name: string
   readonly release?: string
   readonly max_format?: number
+  readonly index_cost?: IndexCost
   readonly error?: string
+}
+
+interface IndexCost {
+  readonly max_rows_read: number
+  readonly rows_written: number
+  readonly bytes: number
 }
 
 /** A cluster whose status could not be read. */
@@ -38,6 +45,9 @@ type Upgrade = ClusterUpgrade | UnknownUpgrade
 
 /** How many clusters are queried at a time. */
 const CONCURRENCY = 8
+/** The daily limits of Cloudflare's free plan. */
+const FREE_ROWS_READ = 5_000_000
+const FREE_ROWS_WRITTEN = 100_000
 const JSON_HELP = 'print JSON, like -w json'
 
 export function register(program: Command): void {
@@ -84,6 +94,8 @@ reachable and runs the new release. Prompts for confirmation.`),
           'Retry when every member is reachable and runs the new release.',
         )
       const pending = upgrades.filter((u): u is ClusterUpgrade => u.state === 'ready')
+      const costs = pending.flatMap((u) => u.members.flatMap((m) => m.index_cost ?? []))
+      if (costs.length > 0) process.stderr.write(formatCosts(costs))
       const question = `Finalize ${pending.map((u) => u.cluster).join(', ')}? You cannot roll back afterward.`
       if (pending.length > 0 && !yes && !(await confirm(question))) throw notConfirmed('changed')
       // The default cluster is first in the list, and is finalized last. It decides the format of
@@ -142,8 +154,20 @@ function formatUpgrade(upgrade: Upgrade): string {
   return `${cluster}: format ${format}, ${summary}\n${members.join('')}`
 }
 
+function formatCosts(costs: readonly IndexCost[]): string {
+  const total = (field: keyof IndexCost) => costs.reduce((sum, cost) => sum + cost[field], 0)
+  const rows = (count: number, limit: number) =>
+    `${count.toLocaleString('en-US')} (${Math.ceil((100 * count) / limit)}% of the free plan's daily limit)`
+  return `After finalizing, each member pauses in turn to index its live keys. In total, this costs:
+  Rows written  ${rows(total('rows_written'), FREE_ROWS_WRITTEN)}
+  Rows read     at most ${rows(total('max_rows_read'), FREE_ROWS_READ)}
+  Storage       about ${Math.ceil(total('bytes') / 1e6)} MB, or more if keys are longer than 40 bytes
+On the free plan, reaching a daily limit makes calls fail until 00:00 UTC.
+`
+}
+
 function formatMember(member: MemberUpgrade): string {
   const { release, max_format: max, error } = member
   if (error !== undefined) return `unreachable: ${error}`
-  return `release ${release}, supports format ${max}`
+  return `release ${release}, supports format ${max}${member.index_cost ? ', no index of live keys' : ''}`
 }
