@@ -7,6 +7,8 @@ import { expect, onTestFinished, test } from 'vitest'
 import { AuthResult } from '../../../src/auth/index.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../../src/limits.ts'
 import { permitsRequest } from '../../../src/member/access/permissions.ts'
+import { findLiveIndex } from '../../../src/mvcc/tables/live-index.ts'
+import { writeIndexAttempts } from '../../../src/mvcc/tables/meta.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { authRevision, type LeaseId } from '../../../src/types.ts'
 import { Cluster } from '../../harness/cluster.ts'
@@ -34,9 +36,12 @@ function countTurns(m1: ClusterMember, run: () => void): number {
   return turns
 }
 
-test('deletes of already deleted keys are applied in slices', () => {
+test('without the live index, deletes of already deleted keys are applied in slices', () => {
   const cluster = Cluster.single()
   const { m1 } = cluster
+  m1.evict()
+  m1.disk.run(`DROP INDEX ${findLiveIndex(m1.disk)}`)
+  writeIndexAttempts(m1.disk, 2)
   for (let n = 0; n < 10; n++) m1.call(manyPuts(100, (i) => `k${n}/${i}`))
   m1.del('k', { rangeEnd: 'l' })
   cluster.run(100)
