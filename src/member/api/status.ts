@@ -11,6 +11,7 @@ import type { Clock, Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { NO_MEMBER, revision } from '../../types.ts'
 import { ETCD_STORAGE_VERSION, ETCD_VERSION, QUORATE_VERSION } from '../../version.ts'
+import { indexCost } from '../background/index-builder.ts'
 import type { Engine } from '../engine/engine.ts'
 import { renderMemberMetrics } from '../metrics/metrics.ts'
 import { errorResponse, type Reply } from '../turn/reply.ts'
@@ -111,14 +112,14 @@ export class StatusCalls {
   }
 
   #formatStatus(): Uint8Array {
-    const { flags, membership, safeMode, indexBuilder } = this.#engine
+    const { flags, membership, safeMode } = this.#engine
     return quorate.member.FormatStatus.encode({
       format: flags.format,
       maxFormat: flags.maxFormat,
       release: QUORATE_VERSION,
       addresses: memberAddresses(membership),
       safeMode: safeMode.isActive,
-      indexCost: indexBuilder.cost,
+      indexCost: indexCost(this.#engine),
     }).finish()
   }
 

@@ -38,6 +38,18 @@ export interface IndexHost {
   readonly logLine: LogLine
 }
 
+/** Returns the estimated cost of the build, or null if the index exists. */
+export function indexCost(
+  host: IndexHost,
+): { maxRowsRead: number; rowsWritten: number; bytes: number } | null {
+  const { store, quota } = host
+  if (store.live.hasIndex) return null
+  // Counting the deleted keys would read as many rows as the build.
+  const maxRows = Math.ceil(quota.dataBytes / KEY_BYTES)
+  const keys = store.keyCount ?? maxRows
+  return { maxRowsRead: maxRows + keys, rowsWritten: keys, bytes: keys * KEY_BYTES }
+}
+
 export class IndexBuilder {
   readonly #host: IndexHost
   /** The ticks since the build became due, or since this incarnation recorded its attempt. */
@@ -48,18 +60,8 @@ export class IndexBuilder {
     this.#host = host
   }
 
-  /** The estimated cost of the build, or null if the index exists. */
-  get cost(): { maxRowsRead: number; rowsWritten: number; bytes: number } | null {
-    const { store, quota } = this.#host
-    if (store.live.hasIndex) return null
-    // Counting the deleted keys would read as many rows as the build.
-    const maxRows = Math.ceil(quota.dataBytes / KEY_BYTES)
-    const keys = store.keyCount ?? maxRows
-    return { maxRowsRead: maxRows + keys, rowsWritten: keys, bytes: keys * KEY_BYTES }
-  }
-
   get #isDue(): boolean {
-    const { cost } = this
+    const cost = indexCost(this.#host)
     const { store, quota, flags } = this.#host
     if (cost === null || !store.isWritable || store.hasTwoStates) return false
     const isSmall = cost.rowsWritten <= SMALL_KEYS && quota.dataBytes <= SMALL_BYTES

@@ -106,7 +106,6 @@ export class Engine {
   readonly pagePins: PagePins
   readonly hashes: HashRuns
   readonly physical: PhysicalCompaction
-  readonly indexBuilder: IndexBuilder = new IndexBuilder(this)
   readonly counters = new Counters()
   readonly deadlines: Deadlines
   readonly leases: Leases
@@ -247,7 +246,7 @@ export class Engine {
       this.removalNotices,
       this.leases,
       this.physical,
-      this.indexBuilder,
+      new IndexBuilder(this),
       this.hashes,
       this.transfers,
       this.leaderMover,
