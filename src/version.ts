@@ -43,3 +43,6 @@ export const LIVE_INDEX_FORMAT = 7
  * has rows and log entries from that time, so they remain readable.
  */
 export const OLDEST_FORMAT = 6
+
+/** The first format whose entries keep the `quorate_no_count` of a range in a transaction. */
+export const NO_COUNT_FORMAT = 7

@@ -39,6 +39,8 @@ export const FIELDS: Readonly<Record<string, string>> = {
     'Read from the member’s local state without contacting a quorum. The result may be stale.',
   'RangeRequest.quorate_cache':
     'Quorate only. Marks a read that fills a cache, and describes the copy that the cache already has. Pass `{}` if it has none. Ignored in a transaction.',
+  'RangeRequest.quorate_no_count':
+    'Quorate only. Allows the server to return a `count` of -1 instead of reading the keys beyond `limit`. `more` stays exact. Ignored with `count_only`.',
   'CachedCopy.cluster_id': 'The `header.cluster_id` of the response that the copy came from.',
   'CachedCopy.revision': 'The `header.revision` of that response.',
   'CachedCopy.count': 'The number of keys in the copy.',

@@ -1,4 +1,5 @@
 /** Encodes those of the store's request types whose fields differ from etcd's messages. */
+import { textOf } from '../base/bytes.ts'
 import type {
   Compare,
   LeaseGrantRequest,
@@ -27,8 +28,12 @@ function toTxn({ compare, success, failure }: TxnRequest): Input<Messages['TxnRe
   return { compare: compare.map(toCompare), success: success.map(toOp), failure: failure.map(toOp) }
 }
 
+/** Omits the `noCount` of ranges. */
 export function encodeTxnRequest(txn: TxnRequest): Uint8Array {
-  return encode('TxnRequest', toTxn(txn))
+  return encode('TxnRequest', {
+    ...toTxn(txn),
+    quorateMessage: txn.message ? textOf(txn.message) : '',
+  })
 }
 
 export function encodeLeaseGrantRequest({ id, ttl, fixed = false }: LeaseGrantRequest): Uint8Array {

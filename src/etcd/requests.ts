@@ -88,6 +88,10 @@ function readRange(r: WireReader, end: number): RangeRequest {
       case (13 << 3) | VARINT:
         q.maxCreateRevision = r.int64Clamped()
         break
+      case (101 << 3) | VARINT:
+        if (r.bool()) q.noCount = true
+        else delete q.noCount
+        break
       default:
         r.skip(tag & 7)
     }

@@ -1,5 +1,11 @@
+import { isDeepStrictEqual } from 'node:util'
 import { describe, expect, it, vi } from 'vitest'
-import type { ApplyOutcome, RollbackRequest, WriteRequest } from '../../src/mvcc/index.ts'
+import type {
+  ApplyOutcome,
+  RangeRequest,
+  RollbackRequest,
+  WriteRequest,
+} from '../../src/mvcc/index.ts'
 import type { LeaseId, Revision } from '../../src/types.ts'
 import { latin1Bytes } from '../harness/encoding.ts'
 import fc from '../harness/fast-check.ts'
@@ -72,6 +78,7 @@ const steps = fc.array(
         request: anyRange,
         rows: fc.constantFrom(1, 3, 1000),
         bytes: fc.constantFrom(1, 300, 1_000_000),
+        noCount: fc.boolean(),
       }),
     },
     {
@@ -105,6 +112,14 @@ const steps = fc.array(
         rows: fc.constantFrom(1, 1000),
       }),
     },
+    {
+      weight: 2,
+      arbitrary: fc.record({
+        do: fc.constant('refresh' as const),
+        request: anyRange,
+        age: fc.nat(6),
+      }),
+    },
     { weight: 1, arbitrary: fc.record({ do: fc.constant('crash' as const) }) },
   ),
   { minLength: 10, maxLength: 60, size: 'max' },
@@ -128,11 +143,11 @@ describe('the store against a naive model of etcd', () => {
           if (step.do === 'crash') db.crash()
           else if (step.do === 'compact')
             db.sql.transaction(() => store.compactSlice(step.rows, NOW))
+          else if (step.do === 'refresh') checkRefresh(model, db, step.request, step.age)
           else if (step.do === 'read') {
-            const got = catchEtcdError(() =>
-              finish(store.read(step.request), step.rows, step.bytes),
-            )
-            const want = errorShape(model.read(step.request))
+            const request = { ...step.request, noCount: step.noCount }
+            const got = catchEtcdError(() => finish(store.read(request), step.rows, step.bytes))
+            const want = errorShape(model.read(request))
             if ('kind' in got) {
               const { headerRevision, next, ...response } = got
               expect(response).toEqual(want)
@@ -230,6 +245,16 @@ function withMessage(request: WriteRequest, message: string): WriteRequest {
   return accepts && message !== ''
     ? Object.assign({ message: latin1Bytes(message) }, request)
     : request
+}
+
+/** Checks that a copy from `age` revisions ago is reported as unchanged exactly if it is. */
+function checkRefresh(model: Model, db: TestDb, { key, rangeEnd }: RangeRequest, age: number) {
+  const revision = Math.max(1, model.revision - age)
+  const old = model.liveAt(revision, key, rangeEnd)
+  const copy = { revision, count: old.length }
+  const page = finish(db.store.read(range('', '', { key, rangeEnd }), null, undefined, copy), 1)
+  const isSame = isDeepStrictEqual(old, model.liveAt(model.revision, key, rangeEnd))
+  expect(page.unchanged ?? false).toBe(isSame)
 }
 
 /** Checks that a dry run lists the changes that the model's rollback makes, or fails like it. */

@@ -120,7 +120,7 @@ export class Model {
     const index = r.keysOnly && r.sortTarget !== 4
     if (r.keysOnly)
       kvs = kvs.map((kv) => ({ ...kv, value: EMPTY, lease: index ? (0n as LeaseId) : kv.lease }))
-    return { kind: 'range', kvs, more, count: all.length }
+    return { kind: 'range', kvs, more, count: r.noCount ? -1 : all.length }
   }
 
   /** Runs a client read and returns its response or error. */

@@ -962,6 +962,28 @@ export const BUGS: readonly Bug[] = [
     '    const end = (): void => {\n      this.#introducing.delete(id)\n    }',
     '    const end = (): void => {}',
   ),
+  bug(
+    'stop a range without a count before it finds more keys',
+    150,
+    'mvcc/read/range.ts',
+    'while (found <= r.limit &&',
+    'while (found < r.limit &&',
+  ),
+  bug(
+    'scan a range without flushing its keys',
+    150,
+    'mvcc/state/store-state.ts',
+    ' || versions.hasUnwrittenIn(span)',
+    '',
+  ),
+  bugIn(
+    'settle',
+    'overlook the first write after a cached copy',
+    150,
+    'mvcc/read/copy.ts',
+    'revision(copy.revision)',
+    'revision(copy.revision + 1)',
+  ),
   bugIn(
     'settle',
     "count a cached copy's age from the response",

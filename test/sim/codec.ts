@@ -62,6 +62,7 @@ function plain(op: KvOp, serializable: boolean): Plain {
         sortOrder: ORDERS.indexOf(op.order),
         keysOnly: op.keysOnly,
         countOnly: op.countOnly,
+        ...(op.noCount && { quorateNoCount: true }),
         serializable,
       }
     case 'put':

@@ -23,6 +23,7 @@ export interface RangeOp {
   readonly order: 'none' | 'ascend' | 'descend'
   readonly keysOnly: boolean
   readonly countOnly: boolean
+  readonly noCount?: boolean
 }
 export interface PutOp {
   readonly kind: 'put'
@@ -166,7 +167,7 @@ export class Model {
       kind: 'range',
       kvs: op.keysOnly ? cut.map((kv) => ({ ...kv, value: '', lease: '0' })) : cut,
       more,
-      count,
+      count: op.noCount ? -1 : count,
     }
   }
 

@@ -188,7 +188,9 @@ export class Workload {
         ? Math.max(1, client.maxRevision - prng.int(20))
         : 0
     const future = old === 0 && prng.chance(0.01) ? client.maxRevision + 3 : 0
-    const request = this.range(key, end, old + future)
+    const noCount = end !== '' && client.maxRevision % 2 === 1
+    const request = { ...this.range(key, end, old + future), noCount }
+    if (noCount) request.limit = client.maxRevision % 3
     if (client.maxRevision > 0 && prng.chance(0.2)) {
       const max = Math.max(...this.clients.map((c) => c.maxRevision))
       return {

@@ -16,7 +16,7 @@ export async function* readPages(
     revision ??= page.revision
     yield page
     const last = page.at(-1)
-    if (last === undefined || page.count <= page.length) return
+    if (last === undefined || !page.more) return
     from = Uint8Array.from([...last.keyBytes, 0])
     const bytes = page.reduce((sum, { value }) => sum + value.length + 100, 0)
     limit = Math.max(10, Math.min(limit * 4, Math.floor((PAGE_BYTES * page.length) / bytes)))

@@ -8,9 +8,10 @@ import { parseKeyRange } from './ranges.ts'
 /** Reports whether a key does not exist, but has keys below it. Revision 0n is the current one. */
 export async function isFolder(client: Client, key: string, revision = 0n): Promise<boolean> {
   const folder = parseKeyRange(key.replace(/\/?$/, '/'), undefined, { prefix: true })
+  const first = { keys_only: true, limit: 1n, quorate_no_count: true }
   // The user may not be allowed to read these keys.
   const exists = (range: typeof folder) =>
-    client.call(Range, { ...range, revision, keys_only: true, limit: 1n, serializable: true }).then(
+    client.call(Range, { ...range, ...first, revision, serializable: true }).then(
       ({ kvs }) => kvs.length > 0,
       () => false,
     )

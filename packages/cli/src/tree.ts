@@ -50,15 +50,15 @@ class Cursor {
     this.#revision = revision
   }
 
-  /** Moves to the first key at or after `from`. */
-  async seek(from: Uint8Array): Promise<void> {
-    const options = { limit: PAGE_SIZE, keysOnly: true, revision: this.#revision }
+  /** Moves to the first key at or after `from`. Pass `count` to initialize `remaining`. */
+  async seek(from: Uint8Array, count = false): Promise<void> {
+    const options = { limit: PAGE_SIZE, keysOnly: true, count, revision: this.#revision }
     const page = await this.#client.getAll({ from, to: this.#end }, options)
     // Read all later pages at the same revision.
     this.#revision ??= page.revision
     this.#page = page
     this.#at = 0
-    this.remaining = page.count
+    this.remaining = page.count ?? this.remaining
   }
 
   get key(): Uint8Array {
@@ -103,7 +103,7 @@ export async function readTree(
   options: TreeOptions,
 ): Promise<{ readonly count: number; readonly branches: AsyncIterable<Branch | Rest> }> {
   const cursor = new Cursor(client, endOfPrefix(prefix), options.revision)
-  await cursor.seek(prefix.length === 0 ? new Uint8Array(1) : prefix)
+  await cursor.seek(prefix.length === 0 ? new Uint8Array(1) : prefix, true)
   const folder = prefix.subarray(0, Buffer.from(prefix).lastIndexOf(options.separator) + 1)
   return {
     count: cursor.remaining,

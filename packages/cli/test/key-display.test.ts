@@ -28,14 +28,17 @@ function fakeClient(keys: readonly string[]) {
   const sorted = keys.map((key) => Buffer.from(key)).sort(Buffer.compare)
   const returned = { keys: 0 }
   const client = {
-    getAll: async ({ from, to }: { from: Uint8Array; to: Uint8Array }, { limit = 0 }) => {
+    getAll: async (
+      { from, to }: { from: Uint8Array; to: Uint8Array },
+      { limit = 0, count = false },
+    ) => {
       const isLast = to.length === 1 && to[0] === 0
       const matching = sorted.filter(
         (key) => Buffer.compare(key, from) >= 0 && (isLast || Buffer.compare(key, to) < 0),
       )
       const page = matching.slice(0, limit).map((keyBytes) => ({ keyBytes }))
       returned.keys += page.length
-      return Object.assign(page, { count: matching.length, revision: 7n })
+      return Object.assign(page, { count: count ? matching.length : undefined, revision: 7n })
     },
     count: async ({ prefix }: { prefix: Uint8Array }) =>
       sorted.filter((key) => Buffer.compare(key.subarray(0, prefix.length), prefix) === 0).length,

@@ -844,6 +844,24 @@ describe('the shared cache', () => {
     expect(await flags.get('flags/dark').text()).toBe('new')
   })
 
+  test('after a shared copy, a refresh sends the revision of the isolate’s last call', async () => {
+    const entries = sharedCache()
+    const server = cluster('on')
+    const fetches = vi.spyOn(globalThis, 'fetch')
+    const flags = shared('flags/')
+    await flags.getAll()
+    for (const revision of [1, 2]) {
+      await advanceTo(revision * 30_000)
+      const [key, stored] = copyIn(entries)
+      // This entry claims that the old value is still current after the put.
+      const header = { cluster_id: server.id, revision: server.put(`after ${revision}`) }
+      entries.set(key, JSON.stringify({ ...JSON.parse(stored), header }))
+      expect(await flags.get('flags/dark').text()).toBe(`after ${revision}`)
+      const { quorate_cache } = JSON.parse(String(fetches.mock.lastCall?.[1]?.body))
+      expect(quorate_cache.revision).toBe(String(revision))
+    }
+  })
+
   test.each([1, 99])(
     'a wrong value at revision %i is gone after one lifetime',
     async (revision) => {

@@ -55,11 +55,13 @@ export class SchemaListing {
 
   #read(): List {
     const range = { key: SCHEMA_KEYS, rangeEnd: prefixEnd(SCHEMA_KEYS) }
-    const request = rangeRequest({ ...range, keysOnly: true, limit: MAX_LISTED_SCHEMAS })
-    // A scan writes the unflushed rows, which a cluster without schemas should not pay for.
-    const page = this.#store.mayHaveKeys(range.key, range.rangeEnd)
-      ? this.#store.read(request).step(10 * MAX_LISTED_SCHEMAS, SLICE_BYTES)
-      : { kvs: [], more: false }
+    const request = rangeRequest({
+      ...range,
+      keysOnly: true,
+      limit: MAX_LISTED_SCHEMAS,
+      noCount: true,
+    })
+    const page = this.#store.read(request).step(10 * MAX_LISTED_SCHEMAS, SLICE_BYTES)
     return {
       prefixes: (page?.kvs ?? []).map(({ key }) => key.slice(SCHEMA_KEYS.length)),
       isComplete: page !== null && !page.more,

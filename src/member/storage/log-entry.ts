@@ -17,6 +17,7 @@ import {
   decodeLeaseRevoke,
   decodePut,
   decodeTxn,
+  encodeTxnRequest,
 } from '../../etcd/convert.ts'
 import { decodeRollback } from '../../etcd/history.ts'
 import {
@@ -27,7 +28,7 @@ import {
 } from '../../etcd/maintenance.ts'
 import { decodeSetCacheLifetime } from '../../etcd/settle.ts'
 import { requestIdOf } from '../../mvcc/model/keys.ts'
-import type { Stamp, WriteRequest } from '../../mvcc/model/types.ts'
+import type { RequestOp, Stamp, WriteRequest } from '../../mvcc/model/types.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { decodeMessage } from '../../proto/wire.ts'
@@ -39,7 +40,7 @@ import {
   memberId,
   type RequestId,
 } from '../../types.ts'
-import { ROLLOUT_FORMAT, ROLLOUT_RULES_FORMAT } from '../../version.ts'
+import { NO_COUNT_FORMAT, ROLLOUT_FORMAT, ROLLOUT_RULES_FORMAT } from '../../version.ts'
 
 const Method = quorate.member.Method
 type Method = quorate.member.Method
@@ -138,6 +139,11 @@ export interface LoggedRequest {
   readonly stamp: Stamp | null
 }
 
+function hasNoCount(op: RequestOp): boolean {
+  if (op.kind === 'txn') return op.success.some(hasNoCount) || op.failure.some(hasNoCount)
+  return op.kind === 'range' && op.noCount === true
+}
+
 /** Encodes a log entry. `format` is the cluster's format as applied by the proposer. */
 export function encodeEntry(p: Proposal, { retry, since }: RetryInfo, format: number): Uint8Array {
   const wire: quorate.member.ILogEntry = { version: format, requestId: bytesOfHex(p.id), retry }
@@ -155,7 +161,10 @@ export function encodeEntry(p: Proposal, { retry, since }: RetryInfo, format: nu
       wire.deleteRange = p.body
       break
     case Method.TXN:
-      wire.txn = p.body
+      wire.txn =
+        format < NO_COUNT_FORMAT && p.request?.kind === 'txn' && hasNoCount(p.request)
+          ? encodeTxnRequest(p.request)
+          : p.body
       break
     case Method.ROLLBACK:
       wire.rollback = p.body

@@ -58,6 +58,11 @@ export function inSpan(key: Uint8Array, span: Span): boolean {
   )
 }
 
+/** Reports whether a span covers all keys. The empty key does not exist. */
+export function coversAllKeys({ start, end }: Span): boolean {
+  return end === null && (start.length === 0 || (start.length === 1 && start[0] === 0))
+}
+
 const SLASH = 0x2f
 const ROLLOUT_FOLDER = new TextEncoder().encode('.rollout/')
 

@@ -103,6 +103,11 @@ export const UNWRITTEN_BYTES = KiB * KiB
 export const UNWRITTEN_ENTRIES = 4096
 export const UNWRITTEN_ROWS = 64 * KiB
 /**
+ * Once the unflushed entries have cost this many rows, a scan flushes even if they changed none of
+ * its keys. This bounds the search for such keys.
+ */
+export const UNWRITTEN_ROWS_AT_SCAN = 256
+/**
  * A delete of at least this many keys is written to the tables immediately, because buffering it
  * would gain little.
  */

@@ -42,6 +42,8 @@ export interface RangeRequest {
   readonly serializable: boolean
   readonly keysOnly: boolean
   readonly countOnly: boolean
+  /** Whether to skip counting the range, and return a count of -1. `countOnly` overrides it. */
+  readonly noCount?: boolean
   /** 0 means no bound. Negative bounds are compared as is. */
   readonly minModRevision: number
   readonly maxModRevision: number

@@ -8,7 +8,7 @@ import { EMPTY } from '../../base/bytes.ts'
 import { blob, rowCost } from '../../base/sql.ts'
 import { HISTORY_PAGE_EVENTS, HISTORY_PAGE_REVISIONS, PAGE_BYTES } from '../../limits.ts'
 import { following, higher, lower, type Revision, revision } from '../../types.ts'
-import { inSpan, type KeySelection, spanOf } from '../model/keys.ts'
+import { coversAllKeys, inSpan, type KeySelection, spanOf } from '../model/keys.ts'
 import {
   CHANGES_LINKED_KEYS,
   CHANGES_SCANNED_ROWS,
@@ -75,7 +75,8 @@ export function changesJob(
     () => store.checkReadable(compacted),
     function* (budget, responseSize): Work<HistoryPage> {
       const query = { store, request, selection, newest, compacted, budget, responseSize }
-      const heads = yield* findNewestVersions(query)
+      const heads = selection.spans.some(coversAllKeys) ? null : yield* findNewestVersions(query)
+      if (heads === null) store.flush()
       const source = heads === null ? new HistoryScan(query) : new LinkedVersions(query, heads)
       const page = yield* readPage(query, source)
       return { ...page, headerRevision: current, compactRevision: compacted }

@@ -9,7 +9,6 @@ import { NO_LEASE, type Revision } from '../../types.ts'
 import { type Span, spanOf } from '../model/keys.ts'
 import type {
   KeyValue,
-  RangeCopy,
   RangeCursor,
   RangePage,
   RangeRequest,
@@ -24,6 +23,8 @@ import type { ReadPoint } from '../tables/versions.ts'
 
 /** The memory overhead of one key-value pair. */
 const PAIR_BYTES = 200
+/** The `count` in the response to a request with `noCount`. */
+const NOT_COUNTED = -1
 
 /**
  * Reports whether a range is returned in key order, in which case the scan can stop at the limit
@@ -117,13 +118,7 @@ export function* readWholeRange(
   }
   if (inKeyOrder(r) && !hasFilters(r))
     return yield* rangeInOrder(store, r, span, at, budget, responseSize)
-  const isDescending =
-    r.sortTarget === SortTarget.Key &&
-    r.sortOrder === SortOrder.Descend &&
-    r.limit > 0 &&
-    !hasFilters(r)
-  if (isDescending) return yield* rangeDescending(store, r, span, at, budget, responseSize)
-  return yield* rangeFullScan(store, r, span, at, budget, responseSize)
+  return yield* rangeSelected(store, r, span, at, budget, responseSize)
 }
 
 /** Reads keys in order up to the limit. Keys beyond the limit are counted but not read. */
@@ -151,44 +146,17 @@ function* rangeInOrder(
     responseSize,
     kvs,
   )
-  const count = yield* countRest(store, span, at, kvs.length, rest, budget)
+  const count = yield* countRest(store, r, span, at, kvs.length, rest, budget)
   const more = count > limit
   if (sort !== null) kvs.sort(sort)
-  return { kind: 'range', kvs: finish(r, kvs.slice(0, limit)), more, count }
-}
-
-/** Reads in descending key order, up to the limit. */
-function* rangeDescending(
-  store: StoreState,
-  r: RangeRequest,
-  span: Span,
-  at: ReadPoint,
-  budget: Budget,
-  responseSize: ResponseSize,
-): Work<RangeResponse> {
-  const scan = new Scan(store, span, at, fromIndex(r) ? 'meta' : 'value', {
-    backward: true,
-  })
-  const kvs: KeyValue[] = []
-  for (;;) {
-    const ended = scan.run(budget, r.limit - kvs.length, (version) => {
-      const kv = keyValueOf(version)
-      chargeKeyValue(responseSize, budget, kv)
-      kvs.push(kv)
-      return budget.bytes > 0 && kvs.length < r.limit
-    })
-    if (ended || kvs.length >= r.limit) break
-    yield* store.pause(budget)
-  }
-  const count = yield* store.count(span, at, budget)
-  return { kind: 'range', kvs: finish(r, kvs), more: count > r.limit, count }
+  return finish(r, kvs.slice(0, limit), more, count)
 }
 
 /**
- * Executes a sorted or filtered range. It visits every key in the range but keeps at most `limit`
- * results.
+ * Executes a sorted or filtered range, and keeps at most `limit` results. Unless they are sorted by
+ * key, it visits every key in the range.
  */
-function* rangeFullScan(
+function* rangeSelected(
   store: StoreState,
   r: RangeRequest,
   span: Span,
@@ -197,18 +165,23 @@ function* rangeFullScan(
   responseSize: ResponseSize,
 ): Work<RangeResponse> {
   const limit = r.limit > 0 ? r.limit : Number.MAX_SAFE_INTEGER
-  const sort = comparator(r)
+  const backward = r.sortTarget === SortTarget.Key && r.sortOrder === SortOrder.Descend
+  const sort = backward ? null : comparator(r)
   // Load values only for the pairs that are kept, unless the sort depends on the values.
   const deferValues =
     sort !== null && r.limit > 0 && r.sortTarget !== SortTarget.Value && !r.keysOnly
-  const scan = new Scan(store, span, at, fromIndex(r) || deferValues ? 'meta' : 'value')
+  const scan = new Scan(store, span, at, fromIndex(r) || deferValues ? 'meta' : 'value', {
+    backward,
+  })
   let kept: Candidate[] = []
   let matches = 0
   let seen = 0
-  // If the results are in key order and the count is cached, the scan can stop at the limit.
-  const cached = sort === null ? store.cachedCount(span, at) : null
+  // A filtered scan may be far into the range at its limit, so it also does the counting.
+  const isCounting = hasFilters(r) && !r.noCount && store.cachedCount(span, at) === null
+  const needed = sort === null && !isCounting ? limit + 1 : Number.MAX_SAFE_INTEGER
   for (;;) {
-    const ended = scan.run(budget, Number.MAX_SAFE_INTEGER, (version) => {
+    const expected = hasFilters(r) ? Number.MAX_SAFE_INTEGER : Math.max(1, limit - matches)
+    const ended = scan.run(budget, expected, (version) => {
       seen++
       const kv = { ...keyValueOf(version), sub: version.sub }
       budget.bytes -= kv.value.length
@@ -219,16 +192,17 @@ function* rangeFullScan(
           kept.push(kv)
         }
       }
-      return budget.bytes > 0 && !(cached !== null && matches > limit)
+      return budget.bytes > 0 && matches < needed
     })
     if (sort !== null && kept.length > 2 * limit) {
       for (const kv of kept.sort(sort).splice(limit))
         responseSize.bytes -= kv.key.length + kv.value.length + PAIR_BYTES
     }
-    if (ended || (cached !== null && matches > limit)) break
+    if (ended || matches >= needed) break
     yield* store.pause(budget)
   }
-  if (cached === null) store.cacheCount(span, at, seen)
+  if (matches < needed) store.cacheCount(span, at, seen)
+  const count = matches < needed || r.noCount ? seen : yield* store.count(span, at, budget)
   if (sort !== null) kept = kept.sort(sort).slice(0, limit)
   const kvs: KeyValue[] = []
   for (const { sub, ...kv } of kept) {
@@ -242,7 +216,7 @@ function* rangeFullScan(
     chargeKeyValue(responseSize, budget, { ...kv, key: EMPTY, value })
     yield* store.pause(budget)
   }
-  return { kind: 'range', kvs: finish(r, kvs), more: matches > limit, count: cached ?? seen }
+  return finish(r, kvs, matches > limit, count)
 }
 
 interface Candidate extends KeyValue {
@@ -252,33 +226,6 @@ interface Candidate extends KeyValue {
 /** Unreachable: the version was just read, and nothing can have removed it since. */
 function missingVersion(): never {
   failInvariant('a version that was just read is missing')
-}
-
-/**
- * Reports whether a range has the same contents as a copy that was read earlier. If no key has been
- * written since, every key is also in the copy, so an equal count rules out deletions.
- */
-export function* matchesCopy(
-  store: StoreState,
-  r: RangeRequest,
-  at: ReadPoint,
-  copy: RangeCopy,
-  budget: Budget,
-): Work<boolean> {
-  if (at.main <= copy.revision) return at.main === copy.revision
-  const scan = new Scan(store, spanOf(r.key, r.rangeEnd), at, 'meta')
-  let count = 0
-  let isModified = false
-  for (;;) {
-    const ended = scan.run(budget, Number.MAX_SAFE_INTEGER, (version) => {
-      count++
-      isModified = keyValueOf(version).modRevision > copy.revision
-      return !isModified
-    })
-    if (isModified) return false
-    if (ended) return count === copy.count
-    yield* store.pause(budget)
-  }
 }
 
 /** Reports whether a range can be paginated, which requires an unfiltered read in key order. */
@@ -315,14 +262,14 @@ export function* rangePage(
   const scan = new Scan(store, span, at, fromIndex(r) ? 'meta' : 'value', { largest })
   const rest = yield* collect(store, scan, limit, pageBytes, budget, responseSize, kvs)
   const returned = (cursor?.returned ?? 0) + kvs.length
-  const count = cursor?.count ?? (yield* countRest(store, span, at, kvs.length, rest, budget))
+  const count = cursor?.count ?? (yield* countRest(store, r, span, at, kvs.length, rest, budget))
   const more = r.limit > 0 && count > r.limit
   const expected = r.limit > 0 ? Math.min(r.limit, count) : count
   const next =
     rest === null || returned >= expected
       ? null
       : { from: rest, revision: at.main, headerRevision, returned, count, more }
-  return { kind: 'range', kvs: finish(r, kvs), more, count, headerRevision, next }
+  return { ...finish(r, kvs, more, count), headerRevision, next }
 }
 
 /**
@@ -355,9 +302,13 @@ function* collect(
 /**
  * Returns the range's total key count by adding the keys from `rest` onward to the `collected` keys
  * already read. Caches both the total and the remaining count.
+ *
+ * With `noCount`, the result serves only to determine `more` and the last page. Counting stops just
+ * past the limit. Without a limit, the result is an upper bound, so the last page may be empty.
  */
 function* countRest(
   store: StoreState,
+  r: RangeRequest,
   span: Span,
   at: ReadPoint,
   collected: number,
@@ -371,13 +322,23 @@ function* countRest(
     return collected
   }
   const restSpan = { start: rest, end: span.end, single: false }
+  if (r.noCount) {
+    if (r.limit <= 0) return Number.MAX_SAFE_INTEGER
+    const scan = new Scan(store, restSpan, at, 'meta')
+    let found = collected
+    while (found <= r.limit && !scan.run(budget, r.limit + 1 - found, () => ++found <= r.limit))
+      yield* store.pause(budget)
+    return found
+  }
   const count = cached ?? collected + (yield* store.count(restSpan, at, budget))
   store.cacheCount(span, at, count)
   store.cacheCount(restSpan, at, count - collected)
   return count
 }
 
-function finish(r: RangeRequest, kvs: KeyValue[]): KeyValue[] {
-  if (!r.keysOnly) return kvs
-  return kvs.map((kv) => ({ ...kv, value: EMPTY, lease: fromIndex(r) ? NO_LEASE : kv.lease }))
+function finish(r: RangeRequest, found: KeyValue[], more: boolean, count: number): RangeResponse {
+  const kvs = r.keysOnly
+    ? found.map((kv) => ({ ...kv, value: EMPTY, lease: fromIndex(r) ? NO_LEASE : kv.lease }))
+    : found
+  return { kind: 'range', kvs, more, count: r.noCount ? NOT_COUNTED : count }
 }

@@ -65,7 +65,7 @@ export class KeyCounter {
     if (source !== 'all') this.#pageRows = Math.max(this.#pageRows, MIN_PAGE_ROWS)
     const maxRows = rowLimit(Math.max(64, budget.rows * COUNTED_PER_ROW), this.#pageRows)
     const limit = rowLimitAfter(from, maxRows)
-    this.#store.flush()
+    this.#store.flushSpan(this.#span)
     const rows =
       end === null
         ? sql.query(COUNT[source].unbounded, at.main, at.main, at.sub, from, limit)

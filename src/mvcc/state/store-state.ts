@@ -11,7 +11,7 @@ import {
   type Revision,
   revision,
 } from '../../types.ts'
-import type { Span } from '../model/keys.ts'
+import { coversAllKeys, type Span } from '../model/keys.ts'
 import {
   COUNTED_SPAN_BYTES,
   COUNTS_SHARED,
@@ -19,6 +19,7 @@ import {
   PURGE_VERSIONS_FIRST,
   UNWRITTEN_ENTRIES,
   UNWRITTEN_ROWS,
+  UNWRITTEN_ROWS_AT_SCAN,
 } from '../model/limits.ts'
 import type { AppliedBatch } from '../model/types.ts'
 import { AppliedEntries, totalsAfter } from '../tables/entries.ts'
@@ -40,18 +41,13 @@ import { CountCache, type CountInProgress, countCacheKey } from './count-cache.t
 import { KeyCounter } from './key-counter.ts'
 import { packEntries } from './pack-entries.ts'
 import { RequestWindow } from './request-window.ts'
-import { isExhausted, type Work } from './work.ts'
+import { BYTES_PER_ROW, isExhausted, type Work } from './work.ts'
 import { VersionWriter } from './writer.ts'
 
 /** Smaller counts are cheaper to recompute than to cache. */
 const MIN_CACHED_COUNT = 256
 
 const EMPTY_STORE = revision(1)
-
-/** Reports whether a span covers all keys. The empty key does not exist. */
-function coversAllKeys({ start, end }: Span): boolean {
-  return end === null && (start.length === 0 || (start.length === 1 && start[0] === 0))
-}
 
 /**
  * A count in progress that several readers share. Each reader advances it during its own slices.
@@ -198,6 +194,13 @@ export class StoreState implements ScanSource {
     this.window.save(appliedIndex)
     this.writtenIndex = appliedIndex
     this.unwrittenRows = 0
+  }
+
+  /** Ensures that the tables have all versions of a span's keys. */
+  flushSpan(span: Span): void {
+    const { versions, unwrittenRows } = this
+    const rows = unwrittenRows + versions.unwrittenBytes / BYTES_PER_ROW
+    if (rows >= UNWRITTEN_ROWS_AT_SCAN || versions.hasUnwrittenIn(span)) this.flush()
   }
 
   /** Whether the buffered changes have reached a flush threshold. */

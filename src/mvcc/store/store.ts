@@ -24,6 +24,7 @@ import {
 } from '../../types.ts'
 import { compactSlice } from '../compaction/compact.ts'
 import type { KeySelection } from '../model/keys.ts'
+import { spanOf } from '../model/keys.ts'
 import { LONG_CHANGES } from '../model/limits.ts'
 import type { VersionRef } from '../model/older-versions.ts'
 import type {
@@ -47,9 +48,10 @@ import type {
   WriteResponse,
 } from '../model/types.ts'
 import { changesJob } from '../read/changes.ts'
+import { matchesCopy } from '../read/copy.ts'
 import { hashJob } from '../read/hash.ts'
 import { History, valueBefore } from '../read/past-events.ts'
-import { matchesCopy, rangePage } from '../read/range.ts'
+import { rangePage } from '../read/range.ts'
 import { Backup } from '../snapshot/backup.ts'
 import { type Export, Exporter } from '../snapshot/export.ts'
 import type { SnapshotHeader } from '../snapshot/format.ts'
@@ -231,7 +233,10 @@ export class Store {
     const check = () => state.checkReadable(revision)
     const at = afterRevision(revision)
     return new WorkJob(revision, check, function* (budget, responseSize): Work<RangePage> {
-      if (copy === null || !(yield* matchesCopy(state, request, at, copy, budget)))
+      if (
+        copy === null ||
+        !(yield* matchesCopy(state, spanOf(request.key, request.rangeEnd), at, copy, budget))
+      )
         return yield* rangePage(state, request, at, header, cursor, pageBytes, budget, responseSize)
       const empty = { kind: 'range', kvs: [], more: false, next: null } as const
       return { ...empty, count: copy.count, headerRevision: header, unchanged: true }
@@ -243,11 +248,6 @@ export class Store {
     const { versions, revision: current } = this.#state
     const version = versions.at(key, afterRevision(current), false)
     return version === null || version.version === 0 ? revision(0) : version.rev
-  }
-
-  /** Returns false if a range is certainly empty. Unlike a scan, this does not flush. */
-  mayHaveKeys(key: Uint8Array, end: Uint8Array): boolean {
-    return this.#state.versions.hasKeyIn(key, end)
   }
 
   /**

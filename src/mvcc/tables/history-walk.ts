@@ -1,5 +1,6 @@
 import { blob } from '../../base/sql.ts'
 import { preceding, type Revision, revision } from '../../types.ts'
+import type { Span } from '../model/keys.ts'
 import { BEFORE_ALL, LAST_PART, nextRow, type RowKey } from './history-table.ts'
 import { decodeRecords, type StoredVersion } from './record.ts'
 import type { ScanSource } from './scan.ts'
@@ -12,12 +13,14 @@ import type { ScanSource } from './scan.ts'
 export class HistoryWalk {
   readonly #store: ScanSource
   readonly #to: Revision
+  readonly #span: Span | undefined
   #row: RowKey
   #main: Revision
   #sub = -1
 
-  /** `from` and `to` are inclusive. */
-  constructor(store: ScanSource, from: Revision, to: Revision) {
+  /** `from` and `to` are inclusive. If `span` is set, versions of other keys may be missing. */
+  constructor(store: ScanSource, from: Revision, to: Revision, span?: Span) {
+    this.#span = span
     this.#store = store
     this.#to = to
     this.#row = from <= 0 ? BEFORE_ALL : { rev: preceding(from), part: LAST_PART }
@@ -26,7 +29,8 @@ export class HistoryWalk {
 
   /** Returns the next row's versions, or null at the end. The list may be empty. */
   next(): StoredVersion[] | null {
-    this.#store.flush()
+    if (this.#span) this.#store.flushSpan(this.#span)
+    else this.#store.flush()
     const row = nextRow(this.#store.sql, this.#row)
     if (row === null) return null
     this.#row = row.key

@@ -103,12 +103,13 @@ export function rowLimit(rows: number, max: number): number {
   return Math.max(1, Math.ceil(Math.min(rows, max)))
 }
 
-/** The parts of the store that a scan needs. `flush` must be called before reading the tables. */
+/** The parts of the store that a scan needs. It must flush before it reads the tables. */
 export interface ScanSource {
   readonly sql: Sql
   readonly versions: Versions
   readonly live: LiveKeys
   flush(): void
+  flushSpan(span: Span): void
 }
 
 /**
@@ -261,7 +262,7 @@ export class Scan {
   }
 
   #read(source: KeySource, rest: Span, limit: number): Page {
-    this.#store.flush()
+    this.#store.flushSpan(rest)
     const { sql, live } = this.#store
     const { main } = this.#at
     const text = (this.#backward ? BACKWARD : FORWARD)[this.#mode][source]
@@ -277,7 +278,7 @@ export class Scan {
    * number of rows.
    */
   #readPresent(rest: Span, limit: number, budget: Budget): Page {
-    this.#store.flush()
+    this.#store.flushSpan(rest)
     const { sql } = this.#store
     const { main, sub } = this.#at
     const { present, atOffset: next } = this.#backward ? BACKWARD : FORWARD
@@ -365,7 +366,7 @@ export class NewestScan {
   next(limit: number, budget = { rows: 0 }): readonly KeyState[] {
     const from = this.#from
     if (from === null) return []
-    this.#store.flush()
+    this.#store.flushSpan(this.#span)
     const { keys, ended } = this.#read(
       { ...this.#span, start: from },
       rowLimitAfter(from, limit),
@@ -408,7 +409,7 @@ export class NewestScan {
   skipDeleted(budget: Budget): void {
     const from = this.#from
     if (from === null || from.length > LONG_KEY_BYTES) return
-    this.#store.flush()
+    this.#store.flushSpan(this.#span)
     const { sql } = this.#store
     const { end } = this.#span
     const next = firstKey(

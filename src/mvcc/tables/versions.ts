@@ -1,6 +1,5 @@
 import { EMPTY } from '../../base/bytes.ts'
 import { failInvariant } from '../../base/invariant.ts'
-import { firstRow } from '../../base/sql.ts'
 import type { Sql } from '../../ports.ts'
 import {
   following,
@@ -11,7 +10,7 @@ import {
   type Revision,
   revision,
 } from '../../types.ts'
-import { byteString, inSpan } from '../model/keys.ts'
+import { byteString, inSpan, type Span } from '../model/keys.ts'
 import {
   BULK_DELETE_KEYS,
   KEY_CACHE_BYTES,
@@ -168,14 +167,10 @@ export class Versions {
     return this.#unwritten.length > 0
   }
 
-  /**
-   * Reports whether any key in a bounded span has a version, even a deleted one. It never flushes.
-   */
-  hasKeyIn(start: Uint8Array, end: Uint8Array): boolean {
-    const span = { start, end, single: false }
-    if (this.#unwritten.some(({ key }) => inSpan(key, span))) return true
-    const query = 'SELECT 1 FROM key WHERE key >= +? AND key < +? LIMIT 1'
-    return firstRow(this.#sql.query(query, start, end)) !== null
+  /** Reports whether any key in a span has an unflushed version. */
+  hasUnwrittenIn(span: Span): boolean {
+    for (const { key } of this.#newest.values()) if (inSpan(key, span)) return true
+    return false
   }
 
   /** The total size of the unflushed keys, values and origins. */
@@ -267,7 +262,7 @@ export class Versions {
 
   /** Returns the version at (rev, sub), or null if it has been purged. */
   get(rev: Revision, sub: number): Version | null {
-    if (this.unwritten) this.#host.flush()
+    if (rev >= (this.#unwritten[0]?.rev ?? MAX_REVISION)) this.#host.flush()
     const record = new HistoryReader(this.#sql).find(rev, sub)
     return record === null ? null : recordToVersion(record)
   }

@@ -30,6 +30,7 @@ export interface Messages {
     readonly minCreateRevision: bigint
     readonly maxCreateRevision: bigint
     readonly quorateCache?: Messages['CachedCopy']
+    readonly quorateNoCount: boolean
   }
   CachedCopy: {
     readonly clusterId: bigint
@@ -745,6 +746,7 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'min_create_revision', number: 12, type: 'int64' },
     { name: 'max_create_revision', number: 13, type: 'int64' },
     { name: 'quorate_cache', number: 100, type: 'CachedCopy' },
+    { name: 'quorate_no_count', number: 101, type: 'bool' },
   ],
   CachedCopy: [
     { name: 'cluster_id', number: 1, type: 'uint64' },

@@ -64,7 +64,6 @@ async function* readEntries(
   const find = await schemaFinder(client, prefix)
   let total = 0
   for await (const page of readPages(client, Buffer.from(prefix), rev)) {
-    total ||= page.count
     for (const { keyBytes, value, lease } of page) {
       // No import could put it.
       if (isReserved(keyBytes)) continue
@@ -77,7 +76,10 @@ async function* readEntries(
       }
     }
     // Hide the progress line if the export is going to the terminal, where the two would be mixed.
-    if (output !== undefined || !process.stdout.isTTY)
-      progress(counts.keys + counts.leased, total, `${total} keys`)
+    if (!process.stderr.isTTY || (output === undefined && process.stdout.isTTY)) continue
+    total ||= page.more
+      ? await client.count({ prefix }, { revision: rev ?? page.revision })
+      : page.length
+    progress(counts.keys + counts.leased, total, `${total} keys`)
   }
 }

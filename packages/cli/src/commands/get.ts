@@ -43,13 +43,15 @@ interface GetOptions extends RangeOptions {
 
 /** The number of keys per page with `--stream`. */
 const PAGE_SIZE = 1000
+/** The output formats that print only the keys and values. */
+const LINE_FORMATS = /^(simple|jsonl)$/
 
 export function register(program: Command): void {
   const command = defineGet(program.command('get'))
     .description('Read a key or a range of keys.')
     .action(async (key: string, end: string | undefined, options: GetOptions) => {
-      const request = getRequest(key, end, options)
       const { writeOut, hex } = globalsOf(command)
+      const request = getRequest(key, end, options, !LINE_FORMATS.test(writeOut))
       if (options.countOnly && writeOut === 'simple')
         throw usageError('--count-only requires another output format, such as -w fields')
       if (options.printValueOnly && writeOut !== 'simple')
@@ -103,6 +105,7 @@ export function getRequest(
   key: string,
   end: string | undefined,
   options: GetOptions,
+  showsCount = true,
 ): Input<RangeRequest> {
   const { consistency, order = '', sortBy = 'KEY', keysOnly, countOnly } = options
   if (keysOnly && countOnly)
@@ -137,6 +140,7 @@ export function getRequest(
     serializable: consistency === 's',
     keys_only: keysOnly,
     count_only: countOnly,
+    ...(!showsCount && range.range_end !== undefined && { quorate_no_count: true }),
     min_create_revision: options.minCreateRev,
     max_create_revision: options.maxCreateRev,
     min_mod_revision: options.minModRev,
@@ -157,12 +161,19 @@ async function showPages(
 ): Promise<void> {
   if (request.sort_order !== 'NONE' || request.sort_target !== 'KEY')
     throw new CommandError('--stream supports only ascending key order')
-  const isLines = /^(simple|jsonl)$/.test(globalsOf(command).writeOut)
+  const isLines = LINE_FORMATS.test(globalsOf(command).writeOut)
   const kvs: KeyValue[] = []
   let [{ key, revision }, remaining] = [request, Number(request.limit) || Number.POSITIVE_INFINITY]
   for (let first: RangeResponse | undefined; ; ) {
     const limit = BigInt(Math.min(remaining, PAGE_SIZE))
-    const page = await client.call(Range, { ...request, key, revision, limit })
+    const quorate_no_count = isLines || first !== undefined
+    const page: RangeResponse = await client.call(Range, {
+      ...request,
+      key,
+      revision,
+      limit,
+      quorate_no_count,
+    })
     first ??= page
     revision ||= page.header?.revision
     remaining -= page.kvs.length

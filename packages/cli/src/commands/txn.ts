@@ -45,17 +45,18 @@ lease. The operators are =, !=, > and <.`),
     .action(async (options: TxnOptions) => {
       const prompt = (what: string) => options.interactive && write(`${what}\n`)
       const lines = stdinLines()[Symbol.asyncIterator]()
+      const { hex, writeOut } = globalsOf(command)
+      const parseOp = (line: string) => parseRequestOp(line, writeOut !== 'simple')
       prompt('compares:')
       const compare = (await readSection(lines)).map(parseCompare)
       prompt('success requests (get, put, del):')
-      const success = (await readSection(lines)).map(parseRequestOp)
+      const success = (await readSection(lines)).map(parseOp)
       prompt('failure requests (get, put, del):')
-      const failure = (await readSection(lines)).map(parseRequestOp)
+      const failure = (await readSection(lines)).map(parseOp)
       await lines.return?.()
       const client = await connect(command)
       const request = { compare, success, failure, quorate_message: options.message }
       const response = await client.call(Txn, request)
-      const { hex } = globalsOf(command)
       const outputs = response.responses.map((op) => outputOf(op, hex))
       reply(command, TxnResponse, response, {
         simple: () => [
@@ -132,7 +133,7 @@ export function parseCompare(line: string): Input<Compare> {
 }
 
 /** Parses a request such as `put foo bar`, which takes the same flags as the command. */
-export function parseRequestOp(line: string): Input<RequestOp> {
+export function parseRequestOp(line: string, showsCount = true): Input<RequestOp> {
   let request: Input<RequestOp> | undefined
   const lines = new Command().exitOverride().configureOutput({ outputError: () => {} })
   const command = (name: string) => lines.command(name).copyInheritedSettings(lines)
@@ -141,7 +142,7 @@ export function parseRequestOp(line: string): Input<RequestOp> {
     request = { request_put: putRequest(key, value ?? '', options) }
   })
   defineGet(command('get')).action((key: string, end: string | undefined, options) => {
-    request = { request_range: getRequest(key, end, options) }
+    request = { request_range: getRequest(key, end, options, showsCount) }
   })
   defineDel(command('del')).action((key: string, end: string | undefined, options) => {
     request = { request_delete_range: delRequest(key, end, options) }

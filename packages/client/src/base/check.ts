@@ -154,6 +154,7 @@ export const GET_ALL = {
   limit: integer(0),
   sort: oneOf('key', 'version', 'create', 'mod', 'value'),
   descending: BOOLEAN,
+  count: BOOLEAN,
   keysOnly: BOOLEAN,
 }
 export const EXPIRY = { lease: LEASE, ttl: integer(1), keepTTL: BOOLEAN }

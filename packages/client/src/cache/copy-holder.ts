@@ -32,6 +32,8 @@ export class CopyHolder {
   readonly #lastWrite: () => LastWrite
   #shared: SharedCache | undefined
   #copy: Copy | undefined
+  /** See `RefreshRequest.base`. */
+  #base: Content | undefined
   /** The age at which the copy is due for a refresh, in milliseconds. */
   #dueAge = 0
   #rejection: Rejection | undefined
@@ -115,7 +117,7 @@ export class CopyHolder {
     const { content: previous, writeId = 0 } = this.#copy ?? {}
     const write = id > writeId ? { revision, isUnknown: unknownId > writeId } : undefined
     const needsQuorum = this.#options.maxStale !== undefined
-    const request = { previous, write, needsQuorum, timeout }
+    const request = { previous, base: this.#base, write, needsQuorum, timeout }
     const received = await readCopy(this.#target, request).catch((thrown: unknown) => {
       const error = toError(thrown)
       if (!isRejection(error)) throw error
@@ -127,6 +129,7 @@ export class CopyHolder {
     if (received.isStale) this.#copy = mergeStaleCopy(before, received)
     else this.#store(received)
     const copy = this.#copy as Copy
+    if (!copy.content.isShared) this.#base = copy.content
     if (copy !== before && !copy.content.isShared && !this.#rejection) this.#shared?.save(copy)
     if (received.isStale)
       throw new QuorateError('UNAVAILABLE', 'no member can confirm that its data is up to date')

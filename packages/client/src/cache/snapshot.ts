@@ -71,7 +71,7 @@ export interface Content {
   readonly count: number
   readonly cluster: bigint
   readonly revision: bigint
-  /** Whether it came from the Cache API. Other code can write there, so a refresh reloads it. */
+  /** Whether it came from the Cache API. Other code can write there, so it is never renewed. */
   readonly isShared: boolean
   /** The rollout that was running at this revision, as received. A stale response has none. */
   readonly trial: Trial | undefined
@@ -130,6 +130,8 @@ export function fallbackOf(prefix: Bytes, fallback: object): Values {
 /** The inputs of one refresh. */
 export interface RefreshRequest {
   readonly previous: Content | undefined
+  /** The last content that came from the cluster itself. The cluster checks it for changes. */
+  readonly base: Content | undefined
   /** The client's latest write to the prefix, if the previous copy does not include it. */
   readonly write: (Pick<LastWrite, 'revision'> & { readonly isUnknown: boolean }) | undefined
   readonly needsQuorum: boolean
@@ -143,17 +145,21 @@ export interface RefreshRequest {
  */
 export async function readCopy(
   { caller, space, prefix }: CacheTarget,
-  { previous, write, needsQuorum, timeout }: RefreshRequest,
+  { previous, base, write, needsQuorum, timeout }: RefreshRequest,
 ): Promise<Copy> {
   // Both are taken before the first attempt, because the response may reflect any later moment.
   const age = stopwatch()
   const writeId = caller.lastWrite.id
-  const base = previous?.isShared ? undefined : previous
   const quorate_cache = base
     ? { cluster_id: base.cluster, revision: base.revision, count: BigInt(base.count) }
     : {}
   const read = async (serializable: boolean, ms: number): Promise<Copy> => {
-    const request = { ...space.range({ prefix }), serializable, quorate_cache }
+    const request = {
+      ...space.range({ prefix }),
+      serializable,
+      quorate_cache,
+      quorate_no_count: true,
+    }
     const response = await caller.call(Range, request, { timeout: ms, isRefresh: true })
     const status = response.quorate_cache
     return {
@@ -182,7 +188,7 @@ export async function readCopy(
   // The response may be older than the previous copy. In Quorate, the member then merely lags, and
   // `mergeCopies` keeps the newer data. But etcd may have been restored under the same cluster ID,
   // and a shared copy may be forged. In those cases, a linearizable read decides.
-  const isLagCertain = base !== undefined && copy.clusterLifetime !== undefined
+  const isLagCertain = previous?.isShared === false && copy.clusterLifetime !== undefined
   const isSuspect = !isLagCertain && cluster === previous?.cluster && revision < previous.revision
   return isSuspect || revision < (write?.revision ?? 0n) ? read(false, timeout) : copy
 }

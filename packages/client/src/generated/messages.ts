@@ -85,6 +85,7 @@ export interface RangeRequest {
   readonly min_create_revision: bigint
   readonly max_create_revision: bigint
   readonly quorate_cache?: CachedCopy
+  readonly quorate_no_count: boolean
 }
 export const RangeRequest: Message<RangeRequest> = {
   key: [1, 'bytes'],
@@ -101,6 +102,7 @@ export const RangeRequest: Message<RangeRequest> = {
   min_create_revision: [12, 'int64'],
   max_create_revision: [13, 'int64'],
   quorate_cache: [100, () => CachedCopy],
+  quorate_no_count: [101, 'bool'],
 }
 
 export interface CachedCopy {

@@ -54,7 +54,7 @@ async function* pages(
     const request = { key, range_end, revision, limit, keys_only: keysOnly, serializable }
     // A different member may serve this page, so make it wait until it has applied the revision.
     const context = serializable && revision > 0n ? { ...options, minRevision: revision } : options
-    const response = await caller.call(RangeCall, request, context)
+    const response = await caller.call(RangeCall, { ...request, quorate_no_count: true }, context)
     // Read all later pages at the same revision as the first page.
     revision ||= revisionOf(response)
     yield Object.assign(entriesOf(space, response), { revision })

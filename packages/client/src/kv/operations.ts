@@ -111,7 +111,9 @@ export interface GetOptions {
 export interface GetAllOptions extends GetOptions {
   /** The maximum number of entries to return. Default: no limit. */
   readonly limit?: number | undefined
-  /** The field to sort by. Default: `'key'`. */
+  /** Sets the result's `count` despite a `limit`. The cluster then reads the whole range. */
+  readonly count?: boolean | undefined
+  /** The field to sort by. Default: `'key'`. Any other field reads the whole range. */
   readonly sort?: 'key' | 'version' | 'create' | 'mod' | 'value' | undefined
   /** Sorts in descending order. */
   readonly descending?: boolean | undefined
@@ -147,8 +149,13 @@ export interface Entries extends ReadonlyArray<Entry> {
    * later change.
    */
   readonly revision: bigint
-  /** The total number of keys in the range, ignoring `limit`. */
-  readonly count: number
+  /** Whether the range has more keys after these. */
+  readonly more: boolean
+  /**
+   * The total number of keys in the range. Undefined for a page of `list`, and for a read that has
+   * a `limit` but not `count: true`.
+   */
+  readonly count: number | undefined
 }
 
 export const revisionOf = ({ header }: { readonly header?: ResponseHeader }): bigint =>
@@ -162,9 +169,9 @@ function entryOf(space: KeySpace, kv: KeyValue | undefined): Entry | null {
   return kv === undefined ? null : toEntry(space, kv)
 }
 
-export function entriesOf(space: KeySpace, response: RangeResponse): Entries {
+export function entriesOf(space: KeySpace, response: RangeResponse, count?: number): Entries {
   const entries = response.kvs.map((kv) => toEntry(space, kv))
-  return Object.assign(entries, { revision: revisionOf(response), count: Number(response.count) })
+  return Object.assign(entries, { revision: revisionOf(response), more: response.more, count })
 }
 
 /**
@@ -238,6 +245,7 @@ export function get(key: Bytes, options: GetOptions = {}): Operation<Entry | nul
 export function getAll(keys: Bytes | Range, options: GetAllOptions = {}): Operation<Entries> {
   check('getAll', arguments, { keys: KEYS, options: settings(GET_ALL) })
   const { revision = 0n, limit = 0, sort, descending = false, keysOnly = false } = options
+  const isCounted = limit > 0 && options.count === true
   return {
     kind: 'range',
     request: (space): Input<RangeRequest> => ({
@@ -247,8 +255,12 @@ export function getAll(keys: Bytes | Range, options: GetAllOptions = {}): Operat
       sort_target: (sort?.toUpperCase() ?? 'KEY') as SortTarget,
       sort_order: descending ? 'DESCEND' : sort === undefined ? 'NONE' : 'ASCEND',
       keys_only: keysOnly,
+      quorate_no_count: !isCounted,
     }),
-    result: entriesOf,
+    result(space, response: RangeResponse) {
+      if (limit === 0) return entriesOf(space, response, response.kvs.length)
+      return entriesOf(space, response, isCounted ? Number(response.count) : undefined)
+    },
   }
 }
 

@@ -68,7 +68,9 @@ describe.each(targets)('$name via $transport', ({ start, options }) => {
     expect(all.count).toBe(25)
     expect(all.revision).toBe(s.revision)
     const limited = await s.getAll({ prefix: 'k1' }, { limit: 3, sort: 'key', descending: true })
-    expect([limited.map(({ key }) => key), limited.count]).toEqual([['k19', 'k18', 'k17'], 10])
+    expect([limited.map(({ key }) => key), limited.more]).toEqual([['k19', 'k18', 'k17'], true])
+    expect([limited.count, all.more]).toEqual([undefined, false])
+    expect((await s.getAll({ prefix: 'k1' }, { limit: 3, count: true })).count).toBe(10)
     expect((await s.getAll({ from: 'k20', to: 'k23' })).map(({ key }) => key)).toEqual([
       'k20',
       'k21',
@@ -96,7 +98,7 @@ describe.each(targets)('$name via $transport', ({ start, options }) => {
   })
 
   test('an empty prefix or start key selects the whole key space', async () => {
-    expect((await q.getAll({ prefix: '' }, { limit: 1 })).count).toBeGreaterThan(0)
+    expect((await q.getAll({ prefix: '' }, { limit: 1, count: true })).count).toBeGreaterThan(0)
     expect(await q.count({ prefix: '' })).toBe(await q.count({ from: '' }))
   })
 

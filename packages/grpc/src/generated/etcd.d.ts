@@ -228,6 +228,9 @@ export namespace etcd {
         /** RangeRequest quorateCache. */
         quorateCache?: (etcd.CachedCopy.$Properties|null);
 
+        /** RangeRequest quorateNoCount. */
+        quorateNoCount: boolean;
+
         /**
          * Encodes the specified RangeRequest message. Does not implicitly {@link etcd.RangeRequest.verify|verify} messages.
          * @param message RangeRequest message or plain object to encode
@@ -293,6 +296,9 @@ export namespace etcd {
 
             /** RangeRequest quorateCache */
             quorateCache?: (etcd.CachedCopy.$Properties|null);
+
+            /** RangeRequest quorateNoCount */
+            quorateNoCount?: (boolean|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

@@ -469,6 +469,7 @@ export const etcd = $root.etcd = (() => {
          * @property {number|Long|null} [minCreateRevision] RangeRequest minCreateRevision
          * @property {number|Long|null} [maxCreateRevision] RangeRequest maxCreateRevision
          * @property {etcd.CachedCopy.$Properties|null} [quorateCache] RangeRequest quorateCache
+         * @property {boolean|null} [quorateNoCount] RangeRequest quorateNoCount
          * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
          */
 
@@ -613,6 +614,14 @@ export const etcd = $root.etcd = (() => {
         RangeRequest.prototype.quorateCache = null;
 
         /**
+         * RangeRequest quorateNoCount.
+         * @member {boolean} quorateNoCount
+         * @memberof etcd.RangeRequest
+         * @instance
+         */
+        RangeRequest.prototype.quorateNoCount = false;
+
+        /**
          * Encodes the specified RangeRequest message. Does not implicitly {@link etcd.RangeRequest.verify|verify} messages.
          * @function encode
          * @memberof etcd.RangeRequest
@@ -656,6 +665,8 @@ export const etcd = $root.etcd = (() => {
                 writer.uint32(/* id 13, wireType 0 =*/104).int64(message.maxCreateRevision);
             if (message.quorateCache != null && $Object.hasOwnProperty.call(message, "quorateCache"))
                 $root.etcd.CachedCopy.encode(message.quorateCache, writer.uint32(/* id 100, wireType 2 =*/802).fork(), _depth + 1).ldelim();
+            if (message.quorateNoCount != null && $Object.hasOwnProperty.call(message, "quorateNoCount") && message.quorateNoCount !== false)
+                writer.uint32(/* id 101, wireType 0 =*/808).bool(message.quorateNoCount);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -821,6 +832,15 @@ export const etcd = $root.etcd = (() => {
                         if (wireType !== 2)
                             break;
                         message.quorateCache = $root.etcd.CachedCopy.decode(reader, reader.size(), $undefined, _depth + 1, message.quorateCache);
+                        continue;
+                    }
+                case 101: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.quorateNoCount = value;
+                        else
+                            delete message.quorateNoCount;
                         continue;
                     }
                 }

@@ -70,7 +70,7 @@ async function load(session: Session, prefix: Raw, signal: AbortSignal) {
         config.hasFolders ||= name.includes('/') && !isResultKey(prefix + name)
       }
       if (bytes > MAX_BYTES) throw new Error('This is too large for a form. Use the CLI.')
-      if (entries.count <= entries.length) break
+      if (!entries.more) break
       // The keys in a subfolder are not fields.
       const folder = name.slice(0, name.indexOf('/') + 1)
       from = folder === '' ? `${prefix}${name}\0` : prefixEnd(prefix + folder)

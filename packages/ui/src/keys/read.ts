@@ -45,8 +45,7 @@ export async function readKeys(
     const entries = await session.client.getAll(toClientRange(span), options)
     const last = entries.at(-1)
     if (last === undefined) continue
-    const isAll = entries.count <= entries.length
-    const next = isAll ? span.to : `${toRaw(last.keyBytes)}\0`
+    const next = entries.more ? `${toRaw(last.keyBytes)}\0` : span.to
     return { entries, next: next === range.to ? null : next }
   }
   return { entries: [], next: null }
@@ -62,9 +61,9 @@ export async function countKeys(
   let count = 0
   let revision = at
   for (const span of readableSpans(session, range)) {
-    const options = { ...read, limit: 1, keysOnly: true, revision }
+    const options = { ...read, limit: 1, count: true, keysOnly: true, revision }
     const entries = await session.client.getAll(toClientRange(span), options)
-    count += entries.count
+    count += entries.count ?? 0
     revision ||= entries.revision
   }
   return { count, revision }

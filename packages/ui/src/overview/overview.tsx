@@ -22,7 +22,8 @@ export function Overview({ session }: { readonly session: Session }) {
     if (!covers(session.readable, { prefix: '' })) return
     // A serializable read does not wake the cluster. If it fails, the banners report the outage.
     const all = { key: new Uint8Array(1), range_end: new Uint8Array(1) }
-    session.client.call(Range, { ...all, limit: 1n, keys_only: true, serializable: true }).then(
+    const first = { limit: 1n, keys_only: true, quorate_no_count: true }
+    session.client.call(Range, { ...all, ...first, serializable: true }).then(
       ({ kvs }) => setEmpty(kvs.length === 0),
       () => {},
     )
