@@ -191,5 +191,6 @@ export const ATTACKS: readonly Attack[] = [
     count: 17,
     call: (n) => ['DeleteRange', { ...liveKeys(2000, (2000 * n) % LIVE_KEYS), prev_kv: true }],
   },
+  writes(500, 'grants of fixed leases', 'LeaseGrant', { TTL: 2, quorate_fixed: true }),
   ...LONG_KEY_ATTACKS.map((attack) => ({ ...attack, setup: LONG_KEYS })),
 ]

@@ -305,6 +305,20 @@ export const BUGS: readonly Bug[] = [
     'return lease.due',
   ),
   bug(
+    'set no alarm for a fixed lease',
+    200,
+    'member/lease/fixed-leases.ts',
+    'deadline === null ? null : this.#alarmTime(deadline, now)',
+    'null',
+  ),
+  bug(
+    'end a fixed lease after half of its TTL',
+    200,
+    'mvcc/write/batch.ts',
+    '.ttl * 1000,',
+    '.ttl * (request.fixed ? 500 : 1000),',
+  ),
+  bug(
     'keep leases alive without a quorum round',
     400,
     'member/lease/leader-leases.ts',

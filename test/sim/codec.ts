@@ -3,6 +3,7 @@
 import { quorate } from '../../src/proto/generated/member.js'
 import { etcd } from '../proto/generated/etcd.js'
 import type { Compare, Kv, KvOp, KvResponse, ModelOp, ModelResponse } from './model.ts'
+import { FIXED_TTLS } from './model.ts'
 
 type Num = number | string | { toString(): string } | null | undefined
 
@@ -141,7 +142,11 @@ export function encode(op: ModelOp, serializable: boolean): Uint8Array {
         physical: op.physical,
       }).finish()
     case 'grant':
-      return etcd.LeaseGrantRequest.encode({ ID: long(op.id), TTL: op.ttl }).finish()
+      return etcd.LeaseGrantRequest.encode({
+        ID: long(op.id),
+        TTL: op.ttl,
+        ...(FIXED_TTLS.includes(op.ttl) && { quorateFixed: true }),
+      }).finish()
     case 'revoke':
       return etcd.LeaseRevokeRequest.encode({ ID: long(op.id) }).finish()
     case 'keepalive':

@@ -106,6 +106,12 @@ export const FUTURE = 'etcdserver: mvcc: required revision is a future revision'
 export const NO_LEASE = 'etcdserver: requested lease not found'
 export const LEASE_EXISTS = 'etcdserver: lease already exists'
 
+/**
+ * Grants with these TTLs ask for a fixed lease. The mark is not part of the operation, because a
+ * member in an older format drops it.
+ */
+export const FIXED_TTLS: readonly number[] = [4, 9, 45]
+
 export const isLeased = (kv: Kv | null): boolean => kv !== null && kv.lease !== '0'
 
 export function isWrite(op: ModelOp): boolean {

@@ -3,7 +3,9 @@
  * cluster, and checks the history.
  */
 import { LEASE_CLOCK_STEP_MS, LEASE_SLACK_MS, MAX_CALLS_IN_FLIGHT } from '../../src/limits.ts'
+import { loadFlags } from '../../src/member/storage/member-table.ts'
 import { quorate } from '../../src/proto/generated/member.js'
+import { FIXED_LEASE_FORMAT } from '../../src/version.ts'
 import { FaultCounts, violated } from '../harness/faults.ts'
 import { Loop } from '../harness/loop.ts'
 import { Network } from '../harness/network.ts'
@@ -32,6 +34,7 @@ import { IdempotentCalls } from './idempotent.ts'
 import { drawLimits, type Limits } from './limits.ts'
 import { MemberChanges } from './membership.ts'
 import type { Model, ModelOp } from './model.ts'
+import { FIXED_TTLS } from './model.ts'
 import { loseSender } from './quorum-loss.ts'
 import { RepeatingFaults } from './repeating-faults.ts'
 import { buildSnapshotFile, RestoreScenario } from './restore.ts'
@@ -58,7 +61,11 @@ const SLEEP_TIMEOUT_MS = 200_000
 const WAKE_TIMEOUT_MS = 5000
 const WATCH_TIMEOUT_MS = 5000
 const LEASE_TIMEOUT_MS = 120_000
+const FIXED_LEASE_LATE_MS = 5000
 const CORRUPTION_TIMEOUT_MS = 120_000
+
+/** About one seed in five has fixed leases. */
+const hasFixedLeases = (seed: bigint): boolean => seed % 37n >= 30n
 
 export async function run(options: RunOptions): Promise<RunResult> {
   const { seed } = options
@@ -124,6 +131,8 @@ class World {
   leasesExpired = 0
   watchEvents = 0
   private readonly frozen = new Set<SimNode>()
+  /** The extremes of all clock readings minus the virtual time. */
+  private readonly clockRange = { min: Number.POSITIVE_INFINITY, max: Number.NEGATIVE_INFINITY }
   /** When each entry was first seen to be committed. */
   private readonly committedAt = new Map<number, number>()
   readonly limits: Limits
@@ -227,7 +236,11 @@ class World {
       },
       new Prng(seed, 'chaos'),
     )
-    this.workload = new Workload(this.clientWorld, drawMix(prng), new Prng(seed, 'workload'))
+    this.workload = new Workload(
+      this.clientWorld,
+      drawMix(prng, hasFixedLeases(seed)),
+      new Prng(seed, 'workload'),
+    )
     this.authChanges = new AuthChanges(
       this.clientWorld,
       new Prng(seed, 'auth'),
@@ -248,6 +261,9 @@ class World {
 
   /** Records a clock jump when a frozen clock resumes. */
   private trackClock(node: SimNode): void {
+    const offset = node.now() - this.loop.now
+    this.clockRange.min = Math.min(this.clockRange.min, offset)
+    this.clockRange.max = Math.max(this.clockRange.max, offset)
     if (node.clockFrozen !== null) this.frozen.add(node)
     else if (this.frozen.delete(node))
       node.jumps.push({ at: this.loop.now, by: LEASE_CLOCK_STEP_MS, ms: LEASE_CLOCK_STEP_MS })
@@ -599,6 +615,33 @@ class World {
     return revision
   }
 
+  /** Checks that keepalives, sleep and restarts do not delay the end of a fixed lease. */
+  private checkFixedLease(): void {
+    const { loop, prng, healthy } = this
+    if (healthy.some(({ disk }) => (loadFlags(disk)?.format ?? 0) < FIXED_LEASE_FORMAT)) return
+    for (const node of healthy) {
+      node.punctualAlarms = true
+      node.scheduleAlarm()
+    }
+    const request = { kind: 'grant', id: '901', ttl: Math.max(...FIXED_TTLS) } as const
+    this.commit(request, 'the grant of a fixed lease')
+    const deadline = loop.now + request.ttl * 1000
+    const leased = this.write(WOKEN_KEY, request.id, 'fixed')
+    for (let n = 0; n < 2; n++) {
+      this.commit({ kind: 'keepalive', id: request.id }, 'the keepalive of a fixed lease')
+      loop.run(loop.now + 12_000)
+      for (const node of healthy)
+        if (node.timers === 0 && prng.chance(0.7)) node.terminate('eviction')
+    }
+    const hasEnded = () =>
+      healthy.some((n) => {
+        const seen = n.incarnation?.member?.inspect()
+        return seen?.shortLeases === 0 && seen.revision > leased
+      })
+    loop.run(deadline + FIXED_LEASE_LATE_MS, hasEnded)
+    if (!hasEnded()) violated(`a fixed lease outlived its TTL by 5 s\n${this.describe()}`)
+  }
+
   /** Checks that every watch catches up. */
   private checkWatchesCatchUp(): void {
     const { watchers, nodes } = this
@@ -664,6 +707,7 @@ class World {
     loop.run(loop.now + CONVERGE_TIMEOUT_MS, () =>
       healthy.every((n) => this.checker.last(n).applied === this.checker.lastCommit),
     )
+    if (hasFixedLeases(this.options.seed)) this.checkFixedLease()
     watchers.catchUp(this.write(WOKEN_KEY, '0', 'the end'))
     loop.run(loop.now + CONVERGE_TIMEOUT_MS, () =>
       healthy.every((n) => this.checker.last(n).applied === this.checker.lastCommit),
@@ -783,6 +827,7 @@ class World {
       this.committedAt,
       jumps,
       revoked,
+      this.clockRange.max - this.clockRange.min,
     )
     for (const node of healthy) {
       const seen = node.incarnation?.member?.inspect()

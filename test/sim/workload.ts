@@ -3,6 +3,7 @@
 import type { Prng } from '../harness/prng.ts'
 import { Client, type ClientWorld, type Invocation } from './client.ts'
 import type { Compare, KvOp, ModelOp } from './model.ts'
+import { FIXED_TTLS } from './model.ts'
 
 type Weight = readonly [weight: number, make: () => Invocation]
 
@@ -18,10 +19,12 @@ export interface Mix {
   readonly bulk: number
   readonly compactions: number
   readonly leases: number
+  /** In seconds. */
+  readonly leaseTtls: readonly number[]
   readonly rollbacks: number
 }
 
-export function drawMix(prng: Prng): Mix {
+export function drawMix(prng: Prng, hasFixedLeases: boolean): Mix {
   return {
     clients: prng.between(2, 6),
     thinkMs: prng.pick([20, 60, 150, 400]),
@@ -34,6 +37,7 @@ export function drawMix(prng: Prng): Mix {
     bulk: prng.pick([0, 1, 2]),
     compactions: prng.pick([0, 0.2, 1]),
     leases: prng.pick([0, 0.5, 2]),
+    leaseTtls: [2, 3, 8, 3600, ...(hasFixedLeases ? FIXED_TTLS : [])],
     rollbacks: prng.pick([0, 0.5, 2]),
   }
 }
@@ -304,7 +308,7 @@ export class Workload {
   private lease(): ModelOp {
     const { prng } = this
     if (this.leases === 0 || prng.chance(0.5))
-      return { kind: 'grant', id: String(1000 + ++this.leases), ttl: prng.pick([2, 3, 8, 3600]) }
+      return { kind: 'grant', id: String(1000 + ++this.leases), ttl: prng.pick(this.mix.leaseTtls) }
     return { kind: 'revoke', id: String(1000 + prng.between(1, this.leases)) }
   }
 }

@@ -3,6 +3,7 @@
  * log shows when leases ended, and the history shows which TTLs the clients were granted.
  */
 import { violated } from '../../harness/faults.ts'
+import { FIXED_TTLS } from '../model.ts'
 import type { WitnessedWrite } from './linear.ts'
 
 /** A grant or keepalive that returned a TTL. */
@@ -26,6 +27,7 @@ export interface Renewal {
  * - `jumps`: the forward clock jumps. A lease may expire early by the size of each jump.
  * - `revoked`: when each revoke was acknowledged, as a position in the order of client events,
  *   keyed by request ID. A keepalive that was sent earlier may still be ordered before the revoke.
+ * - `clockSpread`: the largest difference between clocks, by which a fixed lease may be early.
  */
 export function checkLeases(
   renewals: readonly Renewal[],
@@ -33,20 +35,25 @@ export function checkLeases(
   committedAt: ReadonlyMap<number, number>,
   jumps: readonly { readonly at: number; readonly ms: number }[],
   revoked: ReadonlyMap<string, number>,
+  clockSpread: number,
 ): number {
   const byId = Map.groupBy(renewals, (r) => r.id)
   const leases = new Set<string>()
+  const fixed = new Set<string>()
   let ended = 0
   for (const { request, requestId, internal, index, error } of witness) {
     if (error !== null) continue
     if (request.kind === 'grant') leases.add(request.id)
+    if (request.kind === 'grant' && FIXED_TTLS.includes(request.ttl)) fixed.add(request.id)
     if (request.kind !== 'revoke' || !leases.delete(request.id)) continue
     const at = committedAt.get(index) ?? 0
     const acknowledged = revoked.get(requestId) ?? Number.POSITIVE_INFINITY
     for (const { ttl, sent, order } of byId.get(request.id) ?? []) {
       if (internal ? sent > at : order > acknowledged)
         violated(`lease ${request.id} was kept alive at ${sent}, revoked at ${at}`)
-      const allowed = jumps.reduce((sum, j) => (j.at >= sent && j.at <= at ? sum + j.ms : sum), 0)
+      let allowed = jumps.reduce((sum, j) => (j.at >= sent && j.at <= at ? sum + j.ms : sum), 0)
+      // One clock measures the time left and another ends the lease. The last second is rounded up.
+      if (fixed.has(request.id)) allowed += 2 * clockSpread + (ttl === 1 ? 1000 : 0)
       if (internal && at < sent + ttl * 1000 - allowed)
         violated(
           `lease ${request.id} expired at ${at}, only ${at - sent} ms after it was renewed for ${ttl} s`,

@@ -109,7 +109,7 @@ export const RPC_ROWS: Readonly<Record<RpcName, readonly [Row, ...Row[]]>> = {
   ReportRollout: [row(WRITERS, { prefix }), row(ROOTS, { prefix: '' })],
   Watch: [read(READERS, { create_request: folder }), read(ROOTS, { create_request: wider })],
 
-  LeaseGrant: [row(USERS, { TTL: 3600 })],
+  LeaseGrant: [row(USERS, { TTL: 3600 }), row(USERS, { TTL: 3600, quorate_fixed: true })],
   LeaseKeepAlive: [row(WRITERS, { ID: LEASE })],
   LeaseTimeToLive: [
     // A binding with a prefix may not see a lease that has other keys.
