@@ -18,13 +18,13 @@ test.each([
   ['kv/put', { key: 'name' }, 200, plain('key')],
   ['kv/range', { key: 'flags/beta' }, 200, plain('key')],
   ['kv/txn', { success: [{ request_put: { key: 'Zm9v', value: 'on' } }] }, 200, plain('value')],
-  ['lease/grant', { ttl: 60 }, 200, unknown('ttl', 'TTL, ID')],
+  ['lease/grant', { ttl: 60 }, 200, unknown('ttl', 'TTL, ID, quorate_fixed')],
   ['lease/keepalive', { id: 1 }, 200, unknown('id', 'ID')],
   [
     'lease/grant',
     { [`\n€${'x'.repeat(999)}`]: 1 },
     200,
-    unknown(`\\n?${'x'.repeat(59)}`, 'TTL, ID'),
+    unknown(`\\n?${'x'.repeat(59)}`, 'TTL, ID, quorate_fixed'),
   ],
   [
     'kv/range',
