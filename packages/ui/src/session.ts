@@ -4,6 +4,7 @@ import { type CallOptions, type Client, connect, QuorateError } from '@quorate/c
 import type { Cluster } from '@quorate/client/internal'
 import { Authenticate, RoleGet, Status, UserChangePassword, UserGet } from '@quorate/client/rpc'
 import { type Raw, type Span, toRaw } from './keys/raw.ts'
+import { idleSince } from './parts/idle.ts'
 import { hasReason } from './reason.ts'
 
 export interface Session {
@@ -103,6 +104,8 @@ export async function changePassword(
 
 /** The keep-alive interval. A token expires after 300 s without use. */
 const KEEP_ALIVE_MS = 100_000
+/** How long an idle page keeps its token, so that it can resume without a login. */
+const IDLE_LOGIN_MS = 3_600_000
 
 /**
  * Keeps the token alive while the page is visible or an editor is open, because a logout would
@@ -111,6 +114,7 @@ const KEEP_ALIVE_MS = 100_000
  */
 export function keepAlive({ client }: Session): () => void {
   const use = () => {
+    if (idleSince !== null && Date.now() - idleSince > IDLE_LOGIN_MS) return
     const isWriting = document.querySelector('.editor, .save-bar') !== null
     // The shell's polls report an outage, and an expired token ends the session.
     if (!document.hidden || isWriting) client.call(Status, {}).catch(() => {})

@@ -5,6 +5,7 @@ import { usePrefixes } from '../config/prefixes.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
 import { Icon } from '../parts/icon.tsx'
+import { useActiveEffect } from '../parts/idle.ts'
 import { Card, EmptyState } from '../parts/layout.tsx'
 import { type LoadFailure, useRetry } from '../parts/retry.ts'
 import { hasReason } from '../reason.ts'
@@ -29,7 +30,7 @@ function useListing(session: Session, options: ListingOptions) {
     const isBehind = hasReason(thrown, 'compacted')
     setFailed({ message: isBehind ? 'Catching up after a compaction…' : describeError(thrown) })
   }
-  useEffect(() => {
+  useActiveEffect(() => {
     let frame = 0
     let isFirst = true
     // Render at most once per frame, however many changes arrive.

@@ -1,9 +1,10 @@
 /** The Leases tab: leases with their keys, and the locks and elections built on them. */
 
-import { useEffect, useState } from 'preact/hooks'
+import { useState } from 'preact/hooks'
 import { formatKey } from '../keys/raw.ts'
 import { summarize } from '../keys/summary.ts'
 import { Failure } from '../parts/dialog.tsx'
+import { useActiveEffect } from '../parts/idle.ts'
 import { Card, PageHeader } from '../parts/layout.tsx'
 import { usePolled } from '../parts/polling.ts'
 import { Table } from '../parts/table.tsx'
@@ -79,7 +80,9 @@ function Queues({ queues }: { readonly queues: readonly Queue[] }) {
 
 function LeaseTable({ leases }: { readonly leases: readonly Lease[] }) {
   const [now, setNow] = useState(Date.now)
-  useEffect(() => {
+  // Without polls, a lease that is being renewed would appear to expire.
+  useActiveEffect(() => {
+    setNow(Date.now())
     const timer = setInterval(() => setNow(Date.now()), 1000)
     return () => clearInterval(timer)
   }, [])

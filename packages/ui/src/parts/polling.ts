@@ -1,9 +1,10 @@
 import { useEffect, useState } from 'preact/hooks'
 import { describeError } from './describe-error.ts'
+import { idleSince, onIdleChange } from './idle.ts'
 
 /**
  * Calls `poll` immediately, and again `ms` milliseconds after each call finishes. Polling pauses
- * while the page is hidden. `onError` receives the error message, or null after a success.
+ * while the page is hidden or idle. `onError` receives the error message, or null on success.
  *
  * Returns a function that stops polling. A call that is already in flight may still finish, so it
  * should check `isStopped`.
@@ -15,18 +16,25 @@ export function startPolling(
 ): () => void {
   let stopped = false
   let timer: ReturnType<typeof setTimeout> | undefined
+  let isPolling = false
   const tick = async (): Promise<void> => {
+    clearTimeout(timer)
+    if (isPolling || idleSince !== null) return
+    isPolling = true
     try {
       if (!document.hidden) await poll(() => stopped)
       if (!stopped) onError(null)
     } catch (thrown) {
       if (!stopped) onError(describeError(thrown))
     }
+    isPolling = false
     if (!stopped) timer = setTimeout(tick, ms)
   }
+  const unsubscribe = onIdleChange(() => void tick())
   void tick()
   return () => {
     stopped = true
+    unsubscribe()
     clearTimeout(timer)
   }
 }

@@ -1,5 +1,6 @@
-import { useEffect, useState } from 'preact/hooks'
+import { useState } from 'preact/hooks'
 import { describeError } from './describe-error.ts'
+import { useActiveEffect } from './idle.ts'
 
 /** The delay before a retry, in milliseconds. */
 const RETRY_MS = 3000
@@ -13,7 +14,7 @@ export interface LoadFailure {
  */
 export function useRetry(failed: LoadFailure | null): number {
   const [retries, setRetries] = useState(0)
-  useEffect(() => {
+  useActiveEffect(() => {
     if (failed === null) return undefined
     const timer = setTimeout(() => setRetries((before) => before + 1), RETRY_MS)
     return () => clearTimeout(timer)
@@ -22,8 +23,8 @@ export function useRetry(failed: LoadFailure | null): number {
 }
 
 /**
- * Runs `work` as an effect, and again after each failure. Its signal aborts when the effect ends.
- * Returns the last failure, until `work` calls `onLoaded`.
+ * Runs `work` as an effect, and again after each failure or idle period. Its signal aborts when the
+ * effect ends. Returns the last failure, until `work` calls `onLoaded`.
  */
 export function useRetrying(
   work: (signal: AbortSignal, onLoaded: () => void) => Promise<unknown>,
@@ -31,7 +32,7 @@ export function useRetrying(
 ): LoadFailure | null {
   const [failure, setFailure] = useState<LoadFailure | null>(null)
   const retries = useRetry(failure)
-  useEffect(() => {
+  useActiveEffect(() => {
     const controller = new AbortController()
     const { signal } = controller
     work(signal, () => setFailure(null)).catch(

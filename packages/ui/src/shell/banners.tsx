@@ -1,8 +1,9 @@
 /** Reports the cluster's problems at the top of every page. */
-import { TriangleAlert } from 'lucide'
+import { Pause, TriangleAlert } from 'lucide'
 import { useEffect, useState } from 'preact/hooks'
 import { useCluster } from '../cluster/poll.ts'
 import { Icon } from '../parts/icon.tsx'
+import { useIdle } from '../parts/idle.ts'
 import { startPolling } from '../parts/polling.ts'
 import type { Session } from '../session.ts'
 import { findProblems, type Problem } from './problems.ts'
@@ -47,10 +48,22 @@ function useUpgradeProblems(session: Session): readonly Problem[] {
 export function Banners({ session }: { readonly session: Session }) {
   const { polls, error } = useCluster()
   const upgrade = useUpgradeProblems(session)
+  const isIdle = useIdle()
   const problems =
     error === null ? [...findProblems(polls, session.isRoot), ...upgrade] : [DISCONNECTED]
   return (
     <>
+      {isIdle && (
+        <div class="paused">
+          <div class="banner tone-warning" role="alert">
+            <Icon of={Pause} />
+            <p>
+              <strong>Updates are paused to save requests.</strong> This page may be out of date.
+              Move the pointer, tap or press a key to resume.
+            </p>
+          </div>
+        </div>
+      )}
       {problems.map(({ tone, title, advice }) => (
         <div key={title} class={`banner tone-${tone}`} role="alert">
           <Icon of={TriangleAlert} />

@@ -132,6 +132,8 @@ export async function fastForwardUntil(
       () => false,
     )
     if (isReached) return
+    // Without input, the page would pause its updates.
+    await element.page().keyboard.press('Shift')
     await element.page().clock.fastForward(ms)
   }
   await element.waitFor({ state })

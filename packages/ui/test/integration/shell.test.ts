@@ -1,5 +1,5 @@
 /** The dashboard's shell, on a cluster whose members run in processes that a test can kill. */
-import type { Route } from 'playwright-core'
+import type { Page, Route } from 'playwright-core'
 import { expect, onTestFinished, test } from 'vitest'
 import { parseVitals } from '../../../../src/base/vitals.ts'
 import { SAFE_MODE } from '../../../../src/errors/index.ts'
@@ -35,6 +35,44 @@ test('lets the cluster fall asleep, and does not wake it', async () => {
   await page.getByText('leader, asleep').waitFor()
   await page.waitForResponse('**/m3/v3/maintenance/status')
   expect(await isAsleep()).toBe(true)
+})
+
+/** Counts the page's requests. A session's pings are text, and do not reach a member. */
+const COUNT_REQUESTS = `{
+  window.sent = 0
+  const [{ fetch }, { send }] = [window, WebSocket.prototype]
+  window.fetch = (...args) => (sent++, fetch(...args))
+  WebSocket.prototype.send = function (data) {
+    if (data !== 'ping') sent++
+    send.call(this, data)
+  }
+}`
+
+test.each(['keys/idle/', 'changes/idle/'])('pauses %s without input, and resumes', async (path) => {
+  const name = path.split('/')[0]
+  await q.put(`idle/${name}`, `${name} before`)
+  const prepare = (page: Page) => page.addInitScript(COUNT_REQUESTS)
+  const page = await openPage(`${url}/ui#/${path}`, { clock: true, prepare })
+  await page.getByText(`${name} before`).first().waitFor()
+  await page.clock.fastForward('05:00')
+  const notice = page.getByText('Updates are paused')
+  await notice.waitFor()
+  // The page keeps its login for an hour, and calls in flight may still be retried.
+  await page.clock.fastForward('01:01:00')
+  const countRequests = async () => {
+    await page.evaluate('sent = 0')
+    for (let i = 0; i < 5; i++) {
+      await q.put(`idle/${name}`, `${name} meanwhile`)
+      await page.clock.fastForward('02:00')
+    }
+    return page.evaluate('sent')
+  }
+  await expect.poll(countRequests, { timeout: 90_000 }).toBe(0)
+  await q.put(`idle/${name}`, `${name} after`)
+
+  await Promise.all([page.waitForResponse('**/maintenance/status'), page.mouse.move(9, 9)])
+  await notice.waitFor({ state: 'detached' })
+  await page.getByText(`${name} after`).first().waitFor()
 })
 
 test('has menus and a phone navigation that work with the keyboard', async () => {
