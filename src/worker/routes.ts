@@ -54,6 +54,8 @@ export type EdgeEnv = SessionEnv & MemoryEnv & BackupsEnv & ClustersEnv & Enviro
 interface EnvironmentEnv {
   /** The name that the dashboard shows, such as `production`. Anyone can read it. */
   readonly QUORATE_ENVIRONMENT?: string
+  /** Set until `quorate deploy` has finished its setup. `quorate doctor` reports it. */
+  readonly QUORATE_PENDING_SETUP?: string
 }
 
 /** A longer environment name is truncated. */
@@ -178,6 +180,7 @@ async function version(context: Context): Promise<Response> {
     'quorate-version': QUORATE_VERSION,
     ...(context.authRequired && { 'quorate-auth-required': 'true' }),
     ...(marker && { 'quorate-rotation': marker }),
+    ...(context.env.QUORATE_PENDING_SETUP && { 'quorate-pending-setup': 'true' }),
     ...(name && { 'quorate-environment': encodeURIComponent(name) }),
     // The dashboard reads its user from this header.
     ...(user !== null && { 'quorate-access-user': user }),

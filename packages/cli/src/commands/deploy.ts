@@ -1,7 +1,5 @@
 /** Deploys a cluster that requires authentication, or updates an existing deployment. */
 
-import { setTimeout as sleep } from 'node:timers/promises'
-import type { Cluster } from '@quorate/client/internal'
 import type { Command } from 'commander'
 import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
 import {
@@ -15,17 +13,25 @@ import {
   storedJurisdiction,
 } from '../../../../src/cluster/regions.ts'
 import { splitReplicaRegions } from '../../../../src/cluster/replicas.ts'
-import { AdminError, adminRequest } from '../admin-api.ts'
-import { clientTo, endpointUrls } from '../connect.ts'
-import { setUpAppUser } from '../deploy/app-user.ts'
+import { endpointUrls } from '../connect.ts'
+import { compactionVariables, describeCompaction } from '../deploy/compaction.ts'
 import {
   checkKeepWarm,
   describeKeepWarm,
   KEEP_WARM,
   keepWarmVariables,
 } from '../deploy/keep-warm.ts'
+import {
+  mayStartOver,
+  type PendingSetup,
+  pendingSetup,
+  pendingVariable,
+  readPending,
+  resumedPlan,
+} from '../deploy/pending.ts'
 import { type DeployResult, formatResult, type Plan, setupError } from '../deploy/plan.ts'
-import { deployReplicas, expectedReplicas } from '../deploy/replicas.ts'
+import { expectedReplicas } from '../deploy/replicas.ts'
+import { setUp } from '../deploy/setup.ts'
 import {
   createWorker,
   deployedVersion,
@@ -34,16 +40,17 @@ import {
   setPassword,
   updateWorker,
   type Version,
+  variablesOf,
   type Worker,
   withWorker,
 } from '../deploy/worker.ts'
 import { CommandError } from '../errors.ts'
-import { environmentFlag, type Globals, globalsOf, splitList } from '../globals.ts'
+import { environmentFlag, globalsOf, splitList } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { readLogin, saveLogin } from '../logins.ts'
 import { show, write } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
-import { jurisdictionOption, placementEnv, printWarnings, warnAboutRegions } from '../placement.ts'
+import { jurisdictionOption, placementEnv, warnAboutRegions } from '../placement.ts'
 import { APP_USER, DEFAULT_SERVICE, serviceEntry } from '../project/binding.ts'
 import {
   defaultWorker,
@@ -69,10 +76,6 @@ interface DeployOptions {
 
 const ENVIRONMENT = 'QUORATE_ENVIRONMENT'
 const MIN_ROOT_PASSWORD_CHARS = 8
-/** How long to wait for a new workers.dev hostname to propagate. */
-const PROPAGATION_MS = 180_000
-const RETRY_MS = 2000
-const REQUEST_TIMEOUT_MS = 20_000
 
 export function register(program: Command): void {
   const command = program
@@ -81,7 +84,8 @@ export function register(program: Command): void {
       prose(`Deploy Quorate to your Cloudflare account with wrangler.
 
 The first run creates the Worker, its root password, the cluster, and a user for service bindings.
-It saves root's login for --env. A project's top level is called production.
+It saves root's login for --env. A project's top level is called production. If it is interrupted,
+run it again.
 
 Later runs replace only the code. They keep variables, secrets, bindings, crons, routes, workers.dev
 and all users. To also create a missing cluster or user, pass --endpoints and --password.`),
@@ -112,7 +116,7 @@ and all users. To also create a missing cluster or user, pass --endpoints and --
     )
     .option('--dry-run', 'print the steps without running them')
     .action(async (options: DeployOptions) => {
-      const plan = buildPlan(command, options)
+      let plan = buildPlan(command, options)
       warn(`Target: ${plan.deployment.key.env} (the Worker ${plan.name})\n`)
       if (options.dryRun) {
         warnAboutRegions(configuredRegions(initialVariables(plan)))
@@ -120,7 +124,14 @@ and all users. To also create a missing cluster or user, pass --endpoints and --
       }
       const result = await withWorker(plan, async (worker) => {
         const deployed = await deployedVersion(worker)
-        return deployed === null ? create(worker, plan) : update(worker, deployed, plan)
+        if (deployed === null) return create(worker, plan)
+        const pending = readPending(deployed)
+        if (pending === undefined) return update(worker, deployed, plan)
+        plan = resumedPlan(plan, pending)
+        warn('Finishing the setup that an earlier deploy started.\n')
+        return mayStartOver(pending, deployed)
+          ? create(worker, plan, { deployed, pending })
+          : update(worker, deployed, plan, pending)
       })
       const { name, cluster, binding } = plan
       const { url, password, notes } = result
@@ -194,6 +205,7 @@ function initialVariables(plan: Plan): Record<string, string> {
     ...replicaVariables(plan),
     ...keepWarmVariables(plan),
     ...environmentVariable(plan),
+    ...compactionVariables(),
   }
   return { QUORATE_MEMBERS: members.join(), QUORATE_REGIONS: regions.join(), ...optional }
 }
@@ -228,20 +240,48 @@ ${addReplicas}If it exists:
 `
 }
 
-async function create(worker: Worker, plan: Plan): Promise<DeployResult> {
-  warn(`Creating the Worker ${plan.name}, which does not exist yet.\n`)
-  const variables = initialVariables(plan)
+/** Runs the first deploy. `earlier` is what an interrupted one has left. */
+async function create(
+  worker: Worker,
+  plan: Plan,
+  earlier?: { readonly deployed: Version; readonly pending: PendingSetup },
+): Promise<DeployResult> {
+  if (!earlier) warn(`Creating the Worker ${plan.name}, which does not exist yet.\n`)
+  const variables = earlier
+    ? { ...variablesOf(earlier.deployed), ...updatedVariables(earlier.deployed, plan) }
+    : initialVariables(plan)
   warnAboutRegions(configuredRegions(variables))
-  const url = (await createWorker(worker, variables)) ?? plan.url
-  const password = plan.password ?? generatePassword()
+  const hasPassword = earlier?.deployed.bindings.some(({ name }) => name === SECRET)
+  const { createdAt = Date.now(), isPasswordRandom: wasRandom = true } = earlier?.pending ?? {}
+  const isPasswordRandom = wasRandom && plan.password === undefined
+  const pending = { ...pendingSetup(plan), createdAt, isPasswordRandom }
+  const created = await createWorker(worker, { ...variables, ...pendingVariable(pending) })
+  const url = created ?? plan.url
+  const { login } = plan
+  const saved = earlier && login?.user === 'root' && login.url === url ? login.password : undefined
+  let password = plan.password ?? saved
   try {
-    await setPassword(worker, password)
     if (url === undefined) throw new CommandError('it has no route or workers.dev address')
+    if (password === undefined) {
+      if (hasPassword && !isPasswordRandom)
+        throw new CommandError('it needs the root password that the earlier deploy was given')
+      password = generatePassword()
+      // Show it before it takes effect, because a CI job loses its saved login.
+      warn(`Save the root password: ${password}\n`)
+      if (hasPassword) warn('It replaces the one that the earlier deploy generated.\n')
+    }
     const isSaved = saveRootLogin(plan, url, password)
-    const notes = await setUp(worker, { ...plan, wantsUser: true }, url, password, PROPAGATION_MS)
-    return { url, password, isSaved, notes: [...notes, describeKeepWarm(plan)] }
+    await setPassword(worker, password)
+    const notes = await setUp(worker, plan, { url, password, isNew: true }, pending)
+    notes.push(describeKeepWarm(plan, variables[KEEP_WARM]), ...describeCompaction(variables))
+    return { url, password, isSaved, notes }
   } catch (error) {
-    throw setupError(error, { ...plan, wantsUser: true }, url, password)
+    throw setupError(
+      error,
+      { ...plan, wantsUser: true },
+      url,
+      isPasswordRandom ? password : undefined,
+    )
   }
 }
 
@@ -285,7 +325,12 @@ function withLogin(plan: Plan): Plan {
   return { ...plan, globals, url: login.url, password: login.password }
 }
 
-async function update(worker: Worker, deployed: Version, given: Plan): Promise<DeployResult> {
+async function update(
+  worker: Worker,
+  deployed: Version,
+  given: Plan,
+  pending?: PendingSetup,
+): Promise<DeployResult> {
   const isUnset = !deployed.bindings.some(
     ({ name, text = 'true' }) => name === SECRET || (name === 'QUORATE_OPEN' && text === 'true'),
   )
@@ -293,26 +338,24 @@ async function update(worker: Worker, deployed: Version, given: Plan): Promise<D
   const plan = isUnset ? given : withLogin(given)
   const { url, password, wantsUser, replicas } = plan
   const canSetUp = url !== undefined && password !== undefined
-  if ((wantsUser || replicas !== undefined) && !canSetUp)
+  if ((wantsUser || replicas !== undefined) && !canSetUp && !pending)
     throw usageError(
       `${wantsUser ? '--app-user' : '--replicas'} needs root's saved login, or --endpoints and --password, because the Worker already exists`,
     )
-  const env = placementEnv(Object.fromEntries(deployed.bindings.map((b) => [b.name, b.text])))
-  const textOf = (variable: string) => deployed.bindings.find(({ name }) => name === variable)?.text
-  const keepWarm = textOf(KEEP_WARM)
-  const variables = {
-    ...changedVariables(env, plan),
-    ...replicaVariables(plan, env.QUORATE_REPLICAS),
-    ...keepWarmVariables(plan, keepWarm),
-    ...environmentVariable(plan, textOf(ENVIRONMENT)),
-  }
-  warnAboutRegions(configuredRegions({ ...env, ...variables }))
+  const current = variablesOf(deployed)
+  const variables = updatedVariables(deployed, plan)
+  warnAboutRegions(configuredRegions({ ...placementEnv(current), ...variables }))
   warn(
     `Updating ${plan.name}. Bindings, crons and routes are kept, even if wrangler warns below.\n`,
   )
   await updateWorker(worker, deployed, variables)
-  const notes = ['Updated the code and kept the configuration.', describeKeepWarm(plan, keepWarm)]
-  if (!isUnset && !plan.login && plan.deployment.service === plan.name)
+  const notes = [
+    'Updated the code and kept the configuration.',
+    describeKeepWarm(plan, current[KEEP_WARM]),
+  ]
+  const isFirst = pending?.createdAt !== undefined
+  if (isFirst) notes.push(...describeCompaction(current))
+  if (!isUnset && !pending && !plan.login && plan.deployment.service === plan.name)
     notes.push(
       "The Worker already existed. If it serves another app, change your binding's service.",
     )
@@ -321,13 +364,28 @@ async function update(worker: Worker, deployed: Version, given: Plan): Promise<D
   try {
     if (isUnset && password !== undefined) await setPassword(worker, password)
     if (canSetUp)
-      notes.push(...(await setUp(worker, plan, url, password, isUnset ? PROPAGATION_MS : 0)))
+      notes.push(
+        ...(await setUp(worker, plan, { url, password, isNew: isUnset || isFirst }, pending)),
+      )
+    else if (pending) throw new CommandError("it needs the Worker's address and root password")
   } catch (error) {
     throw setupError(error, plan, url, password)
   }
   const isSaved =
-    isUnset && canSetUp ? saveRootLogin(plan, url, password) : plan.login !== undefined
+    (isUnset || isFirst) && canSetUp ? saveRootLogin(plan, url, password) : plan.login !== undefined
   return { url: url ?? plan.login?.url, password: isUnset ? password : undefined, isSaved, notes }
+}
+
+/** Returns the variables that the plan changes in an existing Worker. */
+function updatedVariables(deployed: Version, plan: Plan): Record<string, string> {
+  const current = variablesOf(deployed)
+  const env = placementEnv(current)
+  return {
+    ...changedVariables(env, plan),
+    ...replicaVariables(plan, env.QUORATE_REPLICAS),
+    ...keepWarmVariables(plan, current[KEEP_WARM]),
+    ...environmentVariable(plan, current[ENVIRONMENT]),
+  }
 }
 
 /**
@@ -354,82 +412,4 @@ function changedVariables(
       `--regions lists ${regions.length} regions, but the deployment has ${count} initial members. Use quorate member add and quorate member remove to resize a cluster.`,
     )
   return { QUORATE_REGIONS: regions.join() }
-}
-
-/**
- * Creates the cluster and the binding's user if they are missing, and applies `--replicas`. Returns
- * notes for the output. `waitMs` is how long a new address or password may take to start working.
- */
-async function setUp(
-  worker: Worker,
-  plan: Plan,
-  url: string,
-  password: string,
-  waitMs: number,
-): Promise<string[]> {
-  const { cluster, regions, replicas, jurisdiction, wantsUser, binding } = plan
-  const { authJwtToken: _, ...globals } = plan.globals
-  const admin = {
-    ...globals,
-    endpoints: [url],
-    user: 'root',
-    password,
-    commandTimeout: REQUEST_TIMEOUT_MS,
-  }
-  warn('Setting up the cluster. A new address may take a minute to become reachable.\n')
-  // The default cluster stores the list of clusters. Its regions come from the Worker's variables.
-  await createCluster(admin, DEFAULT_CLUSTER, waitMs)
-  const isNew =
-    cluster !== DEFAULT_CLUSTER &&
-    (await createCluster(admin, cluster, waitMs, { regions, jurisdiction }))
-  // The owner may have deleted the user of an existing cluster on purpose.
-  const notes =
-    isNew || wantsUser ? [await setUpAppUser(await clientTo([url], admin), binding.props.user)] : []
-  if (replicas === undefined) return notes
-  return [...notes, await deployReplicas(worker, await clientTo([url], admin), cluster, replicas)]
-}
-
-/**
- * Creates a cluster, retrying for up to `waitMs`. Returns false if a named cluster already exists.
- */
-async function createCluster(
-  admin: Globals,
-  cluster: string,
-  waitMs: number,
-  placement?: Pick<Plan, 'regions' | 'jurisdiction'>,
-): Promise<boolean> {
-  const end = performance.now() + waitMs
-  for (;;) {
-    try {
-      const options = { body: placement, timeout: REQUEST_TIMEOUT_MS }
-      const response = await adminRequest(admin, `/clusters/${cluster}`, options)
-      // The default cluster's regions were checked before the upload.
-      if (cluster !== DEFAULT_CLUSTER) printWarnings(response)
-      return true
-    } catch (error) {
-      if (!(error instanceof CommandError)) throw error
-      const status = error instanceof AdminError ? error.status : 0
-      if (status === 409) {
-        await checkExistingCluster(admin, cluster, placement?.jurisdiction)
-        return false
-      }
-      if (status === 400 || performance.now() > end) throw error
-      await sleep(RETRY_MS)
-    }
-  }
-}
-
-/** Throws if a cluster that already exists is not in the requested jurisdiction. */
-async function checkExistingCluster(
-  admin: Globals,
-  cluster: string,
-  requested: string | undefined,
-): Promise<void> {
-  if (requested === undefined) return
-  const response = await adminRequest<Cluster>(admin, `/clusters/${cluster}`, { method: 'GET' })
-  const { jurisdiction = NO_JURISDICTION } = response
-  if (jurisdiction !== requested)
-    throw new CommandError(
-      `the jurisdiction of cluster ${cluster} is ${jurisdiction} and cannot be changed`,
-    )
 }

@@ -1,6 +1,13 @@
 /** Creates the cluster user for apps that connect through a service binding. */
 import { type Client, QuorateError } from '@quorate/client'
-import { RoleAdd, RoleGrantPermission, UserAdd, UserGrantRole, UserList } from '@quorate/client/rpc'
+import {
+  RoleAdd,
+  RoleGet,
+  RoleGrantPermission,
+  UserAdd,
+  UserGet,
+  UserGrantRole,
+} from '@quorate/client/rpc'
 import { SCHEMA_KEY_PREFIX } from '../../../../src/schema/index.ts'
 
 /** The key and range end that together mean "all keys". */
@@ -15,19 +22,29 @@ const PERMISSIONS = [
   { permType: 'WRITE', key: SCHEMAS_END, range_end: ALL },
 ] as const
 
+const rangeOf = ({ key, range_end }: Record<'key' | 'range_end', Uint8Array>) =>
+  `${key.join()} ${range_end.join()}`
+
 /**
- * Creates a user without a password, and a role of the same name. An existing user or role is never
- * changed, because the owner may have restricted it. Returns a note for the output.
+ * Creates a user without a password and a role of the same name, or completes them. Call it only
+ * for a pending setup. Granting the role is the last step, so a user who has any role is complete,
+ * and the owner may have restricted it since. In that case, this changes nothing and returns false.
  */
-export async function setUpAppUser(client: Client, name: string): Promise<string> {
-  const exists = `The user ${name} already exists. Its permissions were not changed.`
-  if ((await client.call(UserList, {})).users.includes(name)) return exists
-  if (await isCreated(client.call(RoleAdd, { name })))
-    for (const perm of PERMISSIONS) await client.call(RoleGrantPermission, { name, perm })
-  if (!(await isCreated(client.call(UserAdd, { name, options: { no_password: true } }))))
-    return exists
+export async function setUpAppUser(
+  client: Client,
+  name: string,
+  keepsRole = false,
+): Promise<boolean> {
+  const isNew = await isCreated(client.call(UserAdd, { name, options: { no_password: true } }))
+  if (!isNew && (await client.call(UserGet, { name })).roles.length > 0) return false
+  if ((await isCreated(client.call(RoleAdd, { name }))) || !keepsRole) {
+    // As in etcd, repeating a grant can list the permission twice.
+    const granted = (await client.call(RoleGet, { role: name })).perm.map(rangeOf)
+    for (const perm of PERMISSIONS)
+      if (!granted.includes(rangeOf(perm))) await client.call(RoleGrantPermission, { name, perm })
+  }
   await client.call(UserGrantRole, { user: name, role: name })
-  return `Created the user ${name} for bindings. To see its permissions: quorate role get ${name}`
+  return true
 }
 
 /**

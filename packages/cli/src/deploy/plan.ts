@@ -53,7 +53,7 @@ export function setupError(error: unknown, plan: Plan, url = '<url>', password?:
   if (!(error instanceof CommandError || error instanceof QuorateError)) return error
   const retryCommand = [
     `quorate --endpoints ${url} --cluster-name ${plan.cluster}`,
-    `--password=${plan.password === undefined ? password : '<password>'} deploy --name ${plan.name}`,
+    `--password=${plan.password === undefined && password ? password : '<password>'} deploy --name ${plan.name}`,
     ...(plan.environment ? [`--env ${shellWord(plan.environment)}`] : []),
     ...(plan.regions ? [`--regions ${plan.regions}`] : []),
     ...(plan.replicas ? [`--replicas ${plan.replicas.join() || 'none'}`] : []),

@@ -1,9 +1,6 @@
 /** The part of `quorate deploy` that handles `--replicas`. */
-import type { Client } from '@quorate/client'
-import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
 import { formatReplicas, parseReplicas } from '../../../../src/cluster/replicas.ts'
-import { changeReplicas } from '../replicas.ts'
-import { deployedVersion, updateWorker, type Worker } from './worker.ts'
+import type { ListedReplica } from '../replicas.ts'
 
 /**
  * Returns the value that QUORATE_REPLICAS will probably need for these regions, so that it can be
@@ -16,20 +13,7 @@ export function expectedReplicas(regions: readonly string[], current = ''): stri
   return regions.toSorted().map(itemOf).join()
 }
 
-/** Gives the cluster replicas in exactly these regions. Returns a note for the output. */
-export async function deployReplicas(
-  worker: Worker,
-  client: Client,
-  cluster: string,
-  regions: readonly string[],
-): Promise<string> {
-  const replicas = await changeReplicas(client, () => regions)
-  const actual = formatReplicas(replicas)
-  // A replica gets an unpredictable ID if its region has had one before.
-  const deployed = cluster === DEFAULT_CLUSTER ? await deployedVersion(worker) : null
-  const uploaded = deployed?.bindings.find(({ name }) => name === 'QUORATE_REPLICAS')?.text ?? ''
-  if (deployed !== null && actual !== uploaded)
-    await updateWorker(worker, deployed, { QUORATE_REPLICAS: actual })
+export function describeReplicas(replicas: readonly ListedReplica[]): string {
   const names = replicas.map(({ region, isStarted }) =>
     isStarted ? region : `${region} (not started yet)`,
   )

@@ -44,27 +44,29 @@ export interface Version {
 }
 
 type Variables = Readonly<Record<string, string>>
+/** New values of variables. Null removes a variable. */
+type Changes = Readonly<Record<string, string | null>>
 
 export const SECRET = 'QUORATE_ROOT_PASSWORD'
 /** The error codes of the Cloudflare API for a Worker that does not exist. */
 const NOT_FOUND: readonly unknown[] = [10007, 10090]
 const UNCHANGED = 'The deployed Worker was not changed.'
 
+const BUILT = fileURLToPath(new URL('worker', import.meta.url))
+
+/** Returns the folder with the Worker's code and Wrangler file, in the package or a clone. */
+export function sourceFolder(): string {
+  return existsSync(BUILT) ? BUILT : fileURLToPath(new URL('../../../..', import.meta.url))
+}
+
 /** Calls `use` with a folder that contains the Worker's code. wrangler writes its cache there. */
 export function withWorker<T>(
   { name, account, environment }: Omit<Worker, 'folder'>,
   use: (worker: Worker) => Promise<T>,
 ): Promise<T> {
-  const built = fileURLToPath(new URL('worker', import.meta.url))
-  if (!existsSync(built))
-    return use({
-      name,
-      account,
-      environment,
-      folder: fileURLToPath(new URL('../../../..', import.meta.url)),
-    })
+  if (!existsSync(BUILT)) return use({ name, account, environment, folder: sourceFolder() })
   return withTemporaryDir((folder) => {
-    cpSync(built, folder, { recursive: true })
+    cpSync(BUILT, folder, { recursive: true })
     return use({ name, account, environment, folder })
   })
 }
@@ -163,15 +165,33 @@ export async function setPassword(worker: Worker, password: string): Promise<voi
   await runWrangler(worker, ['secret', 'put', SECRET, '--name', worker.name], { input: password })
 }
 
+export function variablesOf({ bindings }: Version): Variables {
+  return Object.fromEntries(
+    bindings.flatMap(({ name, text }) => (text === undefined ? [] : [[name, text]])),
+  )
+}
+
+/** Deploys a version with these variables, unless the Worker has them already. */
+export async function setVariables(worker: Worker, changes: Changes): Promise<void> {
+  if (Object.keys(changes).length === 0) return
+  const deployed = await deployedVersion(worker)
+  if (deployed === null) throw new CommandError(`the Worker ${worker.name} no longer exists`)
+  const current = variablesOf(deployed)
+  if (Object.entries(changes).some(([name, text]) => (text ?? '') !== (current[name] ?? '')))
+    await updateWorker(worker, deployed, changes)
+}
+
 /** Replaces the code of an existing Worker and sets `variables`. Everything else is kept. */
 export async function updateWorker(
   worker: Worker,
   deployed: Version,
-  variables: Variables,
+  variables: Changes,
 ): Promise<void> {
   const bindings = [
     ...deployed.bindings.filter(({ name }) => !Object.hasOwn(variables, name)),
-    ...Object.entries(variables).map(([name, text]) => ({ name, type: 'plain_text', text })),
+    ...Object.entries(variables).flatMap(([name, text]) =>
+      text === null ? [] : { name, type: 'plain_text', text },
+    ),
   ]
   await withTemporaryDir(async (dir) => {
     const file = join(dir, 'wrangler.json')

@@ -80,6 +80,9 @@ export async function clusterFindings(
   await anonymousRead?.text()
   const findings = [
     versionFinding(url, serverVersion, version),
+    ...(response.headers.has('quorate-pending-setup')
+      ? [failure('A deploy has not finished its setup', `Run "${suggest('deploy')}" again.`)]
+      : []),
     ...clockFindings(response.headers.get('date')),
     ...authFindings(url, anonymousRead?.status, serverVersion !== null, globals, environment),
     ...(await healthFindings(command, serverVersion !== null)),

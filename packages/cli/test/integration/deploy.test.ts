@@ -1,102 +1,27 @@
 /** `quorate deploy`, `init --service` and `doctor`, with a fake wrangler and an in-process cluster. */
-import '../../../../test/harness/digest.ts'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import type { IncomingHttpHeaders, RequestListener } from 'node:http'
-import { tmpdir } from 'node:os'
-import { delimiter, join } from 'node:path'
-import { text } from 'node:stream/consumers'
+import { writeFileSync } from 'node:fs'
+import type { IncomingHttpHeaders } from 'node:http'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { ROOT_LOGIN_AGE_MS } from '../../../../src/limits.ts'
 import { useCheapHashing } from '../../../../test/harness/hashing.ts'
-import { COMPILE_CACHE } from '../../../../test/harness/processes.ts'
-import { Deployment, REMOTE_ORIGIN } from '../../../../test/worker/deployment.ts'
+import {
+  deployed,
+  ENVIRONMENT,
+  MEMBERS,
+  PASSWORD,
+  SECRET,
+  serve,
+  setUp,
+  variable,
+} from './account.ts'
 import type { Account, Binding } from './fake-wrangler.ts'
-
-// Not a static import: this file is checked with the Workers types, and the CLI cannot be.
-const { quorate: run, serve } = await vi.importActual<{
-  quorate: (args: readonly string[]) => Promise<{ out: string; err: string; code: number }>
-  serve: (listener: RequestListener) => Promise<string>
-}>('../run.ts')
 
 // `deploy` sleeps before it retries an address that is not known yet.
 vi.mock('node:timers/promises', () => ({ setTimeout: vi.fn(async () => {}) }))
 
 useCheapHashing()
-
-const resolvePath = (path: string) => fileURLToPath(new URL(path, import.meta.url).href)
-const PASSWORD = "it's $correct"
-const ACCESS_LOGIN = 'https://team.cloudflareaccess.com/cdn-cgi/access/login/quorate.example'
-const MEMBERS = { name: 'MEMBERS', type: 'durable_object_namespace', class_name: 'QuorateMember' }
-const SECRET = { name: 'QUORATE_ROOT_PASSWORD', type: 'secret_text' }
-const variable = (name: string, text: string): Binding => ({ name, type: 'plain_text', text })
-const ENVIRONMENT = variable('QUORATE_ENVIRONMENT', 'production')
-const deployed = (...bindings: Binding[]): Account => ({
-  versions: [{ bindings: [MEMBERS, ...bindings] }],
-  live: [0],
-})
-
-async function setUp(initial: Account = { versions: [], live: [] }, vars: object = {}) {
-  const dir = mkdtempSync(join(tmpdir(), 'quorate-test-'))
-  const script = `#!/bin/sh\nexec '${process.execPath}' '${resolvePath('fake-wrangler.ts')}' "$@"\n`
-  writeFileSync(join(dir, 'wrangler'), script, { mode: 0o700 })
-  writeFileSync(join(dir, 'account.json'), JSON.stringify(initial))
-  const account = (): Account => JSON.parse(readFileSync(join(dir, 'account.json'), 'utf8'))
-  let deployment: Deployment | undefined
-  const gate = {
-    /** Stands in front of the deployment. Returns a status to reject a request with, or 0. */
-    rejects: (_path: string, _headers: IncomingHttpHeaders): number | Promise<number> => 0,
-    /** Whether the URL leads to a Worker other than the one that wrangler changes. */
-    isOtherWorker: false,
-  }
-  let isReachable = initial.live.length > 0
-  const url = await serve(async (request, response) => {
-    const [body, wasReachable] = [await text(request), isReachable]
-    isReachable = true
-    // A new Worker's address takes a moment to become reachable.
-    if (!wasReachable) return void response.writeHead(404).end('<html>')
-    const { method = '', url: path = '', headers } = request
-    const status = await gate.rejects(path, headers)
-    const redirect = status === 302 ? { location: ACCESS_LOGIN } : {}
-    if (status) return void response.writeHead(status, redirect).end()
-    deployment ??= new Deployment({ ...vars }, REMOTE_ORIGIN)
-    const { password = PASSWORD, marker }: Partial<Account> = gate.isOtherWorker ? {} : account()
-    Object.assign(deployment.env, { QUORATE_ROOT_PASSWORD: password, QUORATE_ROTATION: marker })
-    const init = { method, headers: headers as Record<string, string>, ...(body && { body }) }
-    const upstream = await deployment.fetch(path, init)
-    response
-      .writeHead(upstream.status, Object.fromEntries(upstream.headers))
-      .end(await upstream.text())
-  })
-  const cwd = process.cwd()
-  process.chdir(dir)
-  const PATH = [dir, process.env.PATH].join(delimiter)
-  const env = {
-    ...COMPILE_CACHE,
-    URL: url,
-    ACCOUNT: dir,
-    PATH,
-    XDG_CONFIG_HOME: dir,
-    QUORATE_COMMAND_TIMEOUT: '1m',
-  }
-  for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value)
-  onTestFinished(() => {
-    vi.unstubAllEnvs()
-    process.chdir(cwd)
-    rmSync(dir, { recursive: true })
-  })
-  const quorate = (...args: readonly string[]) => run(args)
-  const asRoot = (args: string) =>
-    quorate(
-      '--endpoints',
-      url,
-      '--user',
-      `root:${account().password ?? PASSWORD}`,
-      ...args.split(' '),
-    )
-  return { dir, url, account, gate, quorate, asRoot }
-}
 
 test('the first deploy creates the Worker, a password, and the user that init binds as', async () => {
   const { dir, url, account, quorate, asRoot } = await setUp()
@@ -108,11 +33,13 @@ test('the first deploy creates the Worker, a password, and the user that init bi
   expect(code, err).toBe(0)
   const { password, versions } = account()
   expect(password).toHaveLength(32)
-  expect(versions[0]?.bindings).toEqual([
+  expect(versions.at(-1)?.bindings).toEqual([
     MEMBERS,
     variable('QUORATE_MEMBERS', 'm1,m2,m3'),
     variable('QUORATE_REGIONS', 'weur,enam,apac'),
     ENVIRONMENT,
+    variable('QUORATE_AUTO_COMPACTION_MODE', 'revision'),
+    variable('QUORATE_AUTO_COMPACTION_RETENTION', '1000000'),
     SECRET,
   ])
   expect((await quorate('put', 'a', '1', '--env', 'production')).err).toBe(
@@ -231,7 +158,7 @@ test('--replicas adds and removes read replicas, and keeps QUORATE_REPLICAS curr
       ID: string
     }[]
   expect((await quorate('deploy', '--replicas', 'wnam,oc')).out).toContain('Read replicas: oc')
-  expect([configured(), account().versions.length]).toEqual(['oc,wnam', 1])
+  expect([configured(), account().versions.length]).toEqual(['oc,wnam', 2])
 
   expect((await asRoot('replicas remove oc')).err).toContain('QUORATE_REPLICAS="wnam"')
   await quorate('deploy', '--replicas', 'oc')
