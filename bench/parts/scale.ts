@@ -10,9 +10,10 @@ import { findEtcd } from '../../test/etcd/find.ts'
 import { temporaryDir } from '../../test/harness/cleanup.ts'
 import { cpuSeconds, residentMiB } from '../../test/harness/process-stats.ts'
 import { Connection, call, get, post, sendOnce } from '../http.ts'
+import { expect, type Workload } from '../load.ts'
 import type { Options } from '../options.ts'
 import { type BenchmarkResult, count, number, type Table } from '../report.ts'
-import { gets, key } from '../requests.ts'
+import { gets, key, puts } from '../requests.ts'
 import { quantile } from '../stats.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
 import { etcdToolPath, run, startEtcd } from '../targets/etcd.ts'
@@ -21,7 +22,7 @@ import { download, upload } from './growth.ts'
 import { fill } from './size.ts'
 
 const MEMORY_SAMPLE_MS = 100
-const GETS = 2000
+const CALLS = 2000
 const PAGE = 1000
 const RESTART_MS = 600_000
 /** The keys that `fill` writes. */
@@ -35,7 +36,7 @@ interface StepResult {
   /** CPU seconds and peak resident MiB, across all processes. */
   readonly cpu: number
   readonly memory: number
-  /** Billable rows, or NaN for etcd and if the member restarted during the step. */
+  /** Billable rows, or NaN for etcd and if the member slept during the step. */
   readonly rowsRead: number
   readonly rowsWritten: number
   /** Additional details to print. */
@@ -100,7 +101,9 @@ function steps(keys: number, snapshot: string): Step[] {
       },
     },
     { name: 'first linearizable get after a crash', run: restart },
-    { name: `${count(GETS)} sequential gets`, run: (subject) => timeGets(subject, keys) },
+    sequential('gets', (port) => gets(port, keys, false)),
+    sequential('puts', (port) => puts(port, keys)),
+    sequential('pages of ten keys', (port) => pages(port, keys)),
     { name: `read all keys in pages of ${count(PAGE)}`, run: (subject) => walk(subject, keys) },
     { name: 'count all keys', run: (subject) => countAll(subject, keys) },
     {
@@ -139,6 +142,7 @@ export async function scale(
       log(label)
       try {
         results.push(await measure(subject, step))
+        log(JSON.stringify(results.at(-1)))
       } catch (error) {
         failures.push(`${label}: ${error instanceof Error ? error.message : error}`)
       }
@@ -158,7 +162,7 @@ export async function scale(
 
 async function measure(subject: Subject, step: Step): Promise<StepResult> {
   const pids = subject.pids()
-  const rows = await readRowCounts(subject)
+  const before = await readRowCounts(subject)
   let peak = 0
   const sampler = setInterval(() => {
     // A process that was killed has no figure.
@@ -171,9 +175,9 @@ async function measure(subject: Subject, step: Step): Promise<StepResult> {
   const pidsAfter = subject.pids()
   const cpu = pidsAfter.reduce((sum, pid) => sum + cpuSeconds([pid]) - (cpuBefore.get(pid) ?? 0), 0)
   const now = await readRowCounts(subject)
-  const isSame = pidsAfter.every((pid) => pids.includes(pid))
-  // The counters reset when the member sleeps.
-  const isCounted = isSame && !step.isExternal && now.read >= rows.read
+  // The counters reset when the member restarts or sleeps.
+  const rows = pidsAfter.every((pid) => pids.includes(pid)) ? before : { read: 0, written: 0 }
+  const isCounted = !step.isExternal && now.read >= rows.read
   return {
     name: step.name,
     seconds,
@@ -241,11 +245,25 @@ async function compact({ port }: Subject): Promise<void> {
   await call(port, '/v3/kv/compaction', { revision: header.revision, physical: true })
 }
 
-async function timeGets({ port }: Subject, keys: number): Promise<string> {
+/** Returns pages as our client requests them, without a count. etcd counts the range anyway. */
+function pages(port: number, keys: number): Workload {
+  const requests = Array.from({ length: CALLS }, (_, i) => {
+    const range = { ...ALL, key: key(Math.floor((i * keys) / CALLS)) }
+    const body = JSON.stringify({ ...range, limit: 10, quorate_no_count: true })
+    return post(port, '/v3/kv/range', body)
+  })
+  return { requests, check: expect('"value":"') }
+}
+
+function sequential(calls: string, workload: (port: number) => Workload): Step {
+  const name = `${count(CALLS)} sequential ${calls}`
+  return { name, run: ({ port }) => timeCalls(port, workload(port)) }
+}
+
+async function timeCalls(port: number, { requests, check }: Workload): Promise<string> {
   const connection = await Connection.open(port)
-  const { requests, check } = gets(port, keys, false)
   const times: number[] = []
-  for (const request of requests.slice(0, GETS)) {
+  for (const request of requests.slice(0, CALLS)) {
     const sent = performance.now()
     const problem = check(await connection.send(request))
     times.push(performance.now() - sent)
