@@ -21,6 +21,8 @@ const OVERDRAFT = {
   MEMBER_OVERHEAD_BYTES: limits.MEMBER_OVERHEAD_BYTES,
   APPLY_BACKLOG_BYTES: limits.APPLY_BACKLOG_BYTES,
   UNWRITTEN_BYTES: storeLimits.UNWRITTEN_BYTES,
+  // A delete takes 200 bytes beside its key, and the list is trimmed at twice its limits.
+  RECENT_DELETE_BYTES: 2 * (storeLimits.RECENT_DELETE_BYTES + 200 * storeLimits.RECENT_DELETES),
   // The entry that is being applied is either a request's own data or a rollback's plan.
   MAX_ROLLBACK_BYTES: Math.max(limits.MAX_REQUEST_BYTES, limits.MAX_ROLLBACK_BYTES),
   // The saved segments hold up to two windows, and a record takes 90 bytes with its spare capacity.
