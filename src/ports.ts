@@ -76,7 +76,7 @@ export interface Transport {
    * Opens a stream to a peer and returns immediately. The stream is usable once `events.open` is
    * called. Messages arrive in order and at most once. The last ones before a close may be lost.
    */
-  stream(to: PeerAddress, events: StreamEvents): PeerStream
+  stream(to: PeerAddress, events: StreamEvents, openTimeoutMs: number): PeerStream
 }
 
 /** The failure reason of a request that timed out and may still be delivered. */

@@ -5,7 +5,7 @@
  */
 
 import { isOverloaded } from '../base/platform-errors.ts'
-import { OVERLOADED_PEER_PAUSE_MS, STREAM_OPEN_MS } from '../limits.ts'
+import { OVERLOADED_PEER_PAUSE_MS } from '../limits.ts'
 import {
   type PeerAddress,
   type PeerStream,
@@ -107,7 +107,7 @@ export class DurableTransport implements Transport {
     })
   }
 
-  stream(to: PeerAddress, events: StreamEvents): PeerStream {
+  stream(to: PeerAddress, events: StreamEvents, openTimeoutMs: number): PeerStream {
     const call = new AbortController()
     let socket: WebSocket | null = null
     let closed = false
@@ -126,7 +126,7 @@ export class DurableTransport implements Transport {
       else closeQuietly(socket, reason)
       events.close(stream, reason)
     }
-    const timer = setTimeout(() => end(TIMED_OUT), STREAM_OPEN_MS)
+    const timer = setTimeout(() => end(TIMED_OUT), openTimeoutMs)
     this.#acquire(to, call, (release) => {
       if (closed) {
         release()

@@ -22,6 +22,15 @@ export const PIPELINE_TIMEOUT_MS = 2000
  */
 export const STREAM_OPEN_MS = 800
 
+/** A slow peer's timeouts are at least this multiple of its latest round trip. */
+export const ROUND_TRIP_MARGIN = 1.5
+
+/**
+ * The longest timeout that a slow peer gets. If exceeded: the peer is unreachable. Test:
+ * `test/member/sleep/distant-regions.test.ts`
+ */
+export const SLOW_PEER_TIMEOUT_MS = 3000
+
 /**
  * How long a member waits before it sends another request to an overloaded peer. It is randomized
  * up to twice this value, which is still well below the election timeout.

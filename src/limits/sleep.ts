@@ -5,6 +5,12 @@ import { KiB } from './units.ts'
 export const SLEEP_AFTER_TICKS = 10
 
 /**
+ * How many round trips the cluster must be idle if a voter is slower than STREAM_OPEN_MS. It takes
+ * that many to measure the distance and move the heartbeats to a stream.
+ */
+export const SLEEP_AFTER_ROUND_TRIPS = 4
+
+/**
  * How long an edge isolate must have sent no call that needs a quorum before it assumes that the
  * members may have been evicted. The platform evicts an object after ten idle seconds.
  */
@@ -23,6 +29,12 @@ export const KEEP_WARM_MS = 3_600_000
  */
 export const KEEP_WARM_INTERVAL_MS = 9000
 
+/**
+ * How long an awake member may go without a request. The platform evicts it after 70 seconds. If
+ * exceeded: the member triggers its alarm. Test: `test/member/sleep/eviction-guard.test.ts`
+ */
+export const EVICTION_GUARD_MS = 30_000
+
 /** The maximum backoff after failed attempts to sleep, as a multiple of SLEEP_AFTER_TICKS. */
 export const SLEEP_BACKOFF_MAX = 64
 
@@ -31,7 +43,7 @@ export const SLEEP_QUIET_TICKS = 2
 
 /**
  * The longest that the leader stays silent during an attempt to sleep. It must be well below
- * ELECTION_TICKS.
+ * ELECTION_TICKS. A slow peer extends it by as much as it extends SLEEP_TIMEOUT_MS.
  */
 export const SLEEP_OFFER_TICKS = 7
 

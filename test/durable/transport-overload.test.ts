@@ -5,6 +5,7 @@ import {
   MAX_CALLS_IN_FLIGHT,
   OVERLOADED_PEER_PAUSE_MS,
   PIPELINE_TIMEOUT_MS,
+  STREAM_OPEN_MS,
 } from '../../src/limits.ts'
 
 beforeEach(() => void vi.useFakeTimers())
@@ -22,7 +23,11 @@ function failingTransport(error: Error) {
   const request = (object: string): void =>
     transport.request({ object, region: '' }, new Uint8Array(0), PIPELINE_TIMEOUT_MS, () => {})
   const stream = (object: string): void =>
-    void transport.stream({ object, region: '' }, { open() {}, message() {}, close() {} })
+    void transport.stream(
+      { object, region: '' },
+      { open() {}, message() {}, close() {} },
+      STREAM_OPEN_MS,
+    )
   return { called, request, stream }
 }
 
@@ -56,7 +61,8 @@ test.each(['request', 'stream'] as const)(
     const failed: string[] = []
     const call = (object: string, replica: boolean): void => {
       const [to, close] = [{ object, region: '', replica }, () => void failed.push(object)]
-      if (kind === 'stream') transport.stream(to, { open() {}, message() {}, close })
+      if (kind === 'stream')
+        transport.stream(to, { open() {}, message() {}, close }, STREAM_OPEN_MS)
       else transport.request(to, new Uint8Array(0), PIPELINE_TIMEOUT_MS, close)
     }
     for (let i = 0; i <= MAX_CALLS_IN_FLIGHT; i++) call(`r${i}`, true)

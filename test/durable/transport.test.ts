@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { ConnectionLimiter } from '../../src/durable/connection-limiter.ts'
 import { DurableTransport } from '../../src/durable/transport.ts'
+import { STREAM_OPEN_MS } from '../../src/limits.ts'
 import type { TransportResult } from '../../src/ports.ts'
 
 /** Returns a transport whose runtime supports only `eu`, and the objects that it has called. */
@@ -33,7 +34,11 @@ test("requests and streams use the peer's jurisdiction", async () => {
   await request('a.1@eu/m1')
   await request('b.2/m1')
   await new Promise((close) =>
-    transport.stream({ object: 'a.1@eu/m2', region: 'eeur' }, { open() {}, message() {}, close }),
+    transport.stream(
+      { object: 'a.1@eu/m2', region: 'eeur' },
+      { open() {}, message() {}, close },
+      STREAM_OPEN_MS,
+    ),
   )
   expect(called).toEqual([
     'a.1@eu/m1 in eu, near weur',

@@ -1,6 +1,7 @@
 /** An in-process cluster on virtual time, for scripted test scenarios and cost measurements. */
 import { replicaName, replicaPeerURL } from '../../src/cluster/replicas.ts'
 import { Errors } from '../../src/errors/index.ts'
+import { EVICTION_GUARD_MS } from '../../src/limits.ts'
 import type { EngineOptions } from '../../src/member/engine/options.ts'
 import { Member } from '../../src/member/index.ts'
 import { noCrashes, type Ports } from '../../src/ports.ts'
@@ -182,9 +183,9 @@ export class Cluster {
       },
       transport: {
         ...transport,
-        stream: (to, events) => {
+        stream: (to, events, openTimeoutMs) => {
           this.streamsOpened++
-          return transport.stream(to, events)
+          return transport.stream(to, events, openTimeoutMs)
         },
       },
       host: {
@@ -324,6 +325,16 @@ export class Cluster {
 
   run(ms: number): void {
     this.loop.run(this.loop.now + ms)
+  }
+
+  /** Like `run`, but polls awake members, so that they need no alarm to stay in memory. */
+  runWithRequests(ms: number): void {
+    const end = this.now + ms
+    while (this.now < end) {
+      for (const { node, asleep } of this.members)
+        if (!asleep) node.call([requests.status], () => {})
+      this.loop.run(Math.min(this.now + EVICTION_GUARD_MS / 2, end))
+    }
   }
 
   /** Runs until `done` returns true. Returns the elapsed virtual time in milliseconds. */

@@ -83,6 +83,8 @@ export class Network {
   readonly trace: Trace
   /** The mean one-way latency between two objects, in milliseconds. */
   latencyMs = 5
+  /** Returns the one-way latency that is added between two objects, in milliseconds. */
+  distance: (from: string, to: string) => number = () => 0
   /** The number of requests, responses and stream messages sent so far. */
   messages = 0
   requests = 0
@@ -127,7 +129,7 @@ export class Network {
   /** Returns the latency of one message in milliseconds, including injected delays. */
   transitTime(from: string, to: string, longDelayRate = this.faultRates.longDelay): number {
     const { prng, faults, loop } = this
-    let ms = this.latency()
+    let ms = this.latency() + this.distance(from, to)
     if (longDelayRate > 0 && prng.chance(longDelayRate))
       ms += MIN_LONG_DELAY_MS + prng.float() * (MAX_LONG_DELAY_MS - MIN_LONG_DELAY_MS)
     const congestion = this.congested.get(`${from}>${to}`)
@@ -165,8 +167,8 @@ export class Network {
   transportOf(node: SimNode): Transport {
     return {
       request: (to, body, timeoutMs, done) => this.request(node, to, body, timeoutMs, done),
-      stream: (to, events) => {
-        const stream = new SimStream(this, node, to, events)
+      stream: (to, events, openTimeoutMs) => {
+        const stream = new SimStream(this, node, to, events, openTimeoutMs)
         this.streams.add(stream)
         return stream.near
       },

@@ -22,6 +22,9 @@ import type { Trace } from './trace.ts'
 /** The longest alarm delay, in milliseconds. A test that waits for quiescence must wait longer. */
 const MAX_ALARM_DELAY_MS = 10_000
 
+/** The platform may evict an object this long after its last request or alarm, in milliseconds. */
+export const INACTIVITY_MS = 70_000
+
 /** The reason that an incarnation ended. */
 export type TerminationCause = 'crash' | 'throw' | 'abort' | 'eviction' | 'wipe'
 
@@ -126,6 +129,7 @@ export class SimNode {
 
   private readonly env: NodeEnvironment
   private busyUntil = 0
+  private lastRequestAt = 0
   private isStalled = false
   /** Whether an event handler is running. */
   running = false
@@ -243,9 +247,15 @@ export class SimNode {
   }
 
   /**
-   * Queues an event behind the node's earlier events. Calls `onDropped` if it cannot be delivered.
+   * Queues a request or an alarm behind the node's earlier events. Calls `onDropped` if it cannot
+   * be delivered.
    */
   event(label: string, fn: (member: SimMember) => void, onDropped?: () => void): void {
+    this.lastRequestAt = this.env.loop.now
+    this.enqueue(label, fn, onDropped)
+  }
+
+  private enqueue(label: string, fn: (member: SimMember) => void, onDropped?: () => void): void {
     const { loop } = this.env
     if (!this.up) {
       onDropped?.()
@@ -260,7 +270,7 @@ export class SimNode {
 
   /**
    * Like `event`, but only delivers to the given incarnation. Used for timers, responses and stream
-   * messages.
+   * messages, none of which prevents an eviction.
    */
   eventFor(
     incarnation: Incarnation,
@@ -268,7 +278,7 @@ export class SimNode {
     fn: (member: SimMember) => void,
     onDropped?: () => void,
   ): void {
-    this.event(
+    this.enqueue(
       label,
       (member) => {
         if (this.incarnation === incarnation) fn(member)
@@ -334,6 +344,7 @@ export class SimNode {
       pendingCalls: 0,
     }
     this.incarnation = incarnation
+    this.lastRequestAt = this.env.loop.now
     this.env.trace.event(this.env.loop.now, 'boot', this.object, incarnation.number)
     this.runHandler(() => {
       incarnation.member = this.env.createMember(this.ports(incarnation), this.object)
@@ -341,6 +352,13 @@ export class SimNode {
     for (const socket of this.sockets) socket.syncedWhenEvicted = false
     if (this.incarnation === incarnation) this.env.afterBoot(this)
     return this.incarnation
+  }
+
+  /** Evicts a member that still has timers, at the earliest time that the platform would. */
+  private evictIfInactive(): void {
+    const { now } = this.env.loop
+    if (this.incarnation?.pendingCalls !== 0) this.lastRequestAt = now
+    else if (now - this.lastRequestAt >= INACTIVITY_MS) this.terminate('eviction')
   }
 
   private ports(incarnation: Incarnation): Ports {
@@ -353,6 +371,7 @@ export class SimNode {
           Math.max(ms, 0) / this.clockRate + (this.exact ? 0 : late),
           () => {
             incarnation.timers.delete(timerEvent)
+            this.evictIfInactive()
             if (this.incarnation !== incarnation) return
             this.eventFor(incarnation, 'timer', () => {
               if (timerEvent.fn !== null) fn()

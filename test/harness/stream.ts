@@ -1,7 +1,6 @@
 /**
  * A simulated stream between two objects. It delivers messages once and in order until it is cut.
  */
-import { STREAM_OPEN_MS } from '../../src/limits.ts'
 import { type PeerAddress, type PeerStream, type StreamEvents, TIMED_OUT } from '../../src/ports.ts'
 import { violated } from './faults.ts'
 import type { Network } from './network.ts'
@@ -45,7 +44,13 @@ export class SimStream {
   private readonly onNearTerminated: () => void
   private readonly onFarTerminated: () => void
 
-  constructor(net: Network, node: SimNode, to: PeerAddress, events: StreamEvents) {
+  constructor(
+    net: Network,
+    node: SimNode,
+    to: PeerAddress,
+    events: StreamEvents,
+    openTimeoutMs: number,
+  ) {
     this.net = net
     this.node = node
     this.fromObject = node.object
@@ -59,7 +64,7 @@ export class SimStream {
     this.onNearTerminated = () => this.onPeerLost('far')
     this.onFarTerminated = () => this.onPeerLost('near')
     this.nearIncarnation.terminationListeners.add(this.onNearTerminated)
-    const timeout = net.loop.after(STREAM_OPEN_MS, () => this.closeNear(TIMED_OUT))
+    const timeout = net.loop.after(openTimeoutMs, () => this.closeNear(TIMED_OUT))
     const slots = net.slotsOf(this.nearIncarnation)
     const start = (release: () => void) => {
       this.finishOpening = () => {
@@ -121,7 +126,7 @@ export class SimStream {
           this.farEvents = member.acceptStream(this.far)
           this.farEvents.open(this.far)
           target.whenDurable(incarnation, () => {
-            net.loop.after(net.latency(), () => {
+            net.loop.after(net.latency() + net.distance(this.toObject, this.fromObject), () => {
               if (this.nearClosed) return
               this.node.eventFor(this.nearIncarnation, 'open', () => {
                 if (this.nearClosed) return
@@ -263,7 +268,8 @@ export class SimStream {
     if (incarnation === null) return
     node.whenDurable(incarnation, () => {
       const direction = isNear ? this.out : this.back
-      const at = Math.max(direction.last + 0.01, net.loop.now + net.latency())
+      const ms = net.latency() + net.distance(this.fromObject, this.toObject)
+      const at = Math.max(direction.last + 0.01, net.loop.now + ms)
       net.loop.at(at, () => (isNear ? this.closeFar(reason) : this.closeNear(reason)))
     })
   }

@@ -376,6 +376,20 @@ export const BUGS: readonly Bug[] = [
     'if (now > 0) return stream',
   ),
   bug(
+    'let the platform evict an awake member',
+    400,
+    'member/sleep/eviction-guard.ts',
+    'this.#host.deadlines.triggerAlarm(now)',
+    '',
+  ),
+  bug(
+    'give a slow member no more time to accept sleep',
+    400,
+    'member/sleep/sleep-protocol.ts',
+    'this.#parent.timeoutMs(peer, SLEEP_TIMEOUT_MS)',
+    'SLEEP_TIMEOUT_MS',
+  ),
+  bug(
     'keep a stream open while asleep',
     20,
     'member/sleep/sleeper.ts',

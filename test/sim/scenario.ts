@@ -9,7 +9,7 @@ import { FIXED_LEASE_FORMAT } from '../../src/version.ts'
 import { FaultCounts, violated } from '../harness/faults.ts'
 import { Loop } from '../harness/loop.ts'
 import { Network } from '../harness/network.ts'
-import { SimNode } from '../harness/node.ts'
+import { INACTIVITY_MS, SimNode } from '../harness/node.ts'
 import { Prng } from '../harness/prng.ts'
 import { Trace } from '../harness/trace.ts'
 import { corruptValue } from '../harness/versions.ts'
@@ -332,6 +332,7 @@ class World {
     if (this.restores) this.backups.takeWhenHealed(prng.pick(this.healthy))
     this.checkWatchesCatchUp()
     this.checkSleep()
+    if (this.options.seed % 16n === 3n) this.checkSteadyMembers()
     const model = this.checkHistory()
     if (this.limits.corruptCheckMs > 0) this.checkCorruption()
     else if (this.checker.keepsStateDuringSnapshot) this.loseQuorum(model)
@@ -595,14 +596,14 @@ class World {
   }
 
   /** Sends a request that must succeed, and returns the revision of its response. */
-  private commit(request: ModelOp, label: string): number {
-    const { loop, prng, workload, healthy } = this
+  private commit(request: ModelOp, label: string, nodes = this.healthy): number {
+    const { loop, prng, workload } = this
     const [client] = workload.clients
     if (client === undefined) return 0
     let revision = 0
     client.invoke(
       { request, serializable: false, minRevision: 0 },
-      prng.pick(healthy),
+      prng.pick(nodes),
       1,
       5000,
       (op) => {
@@ -709,6 +710,33 @@ class World {
     )
     if (hasFixedLeases(this.options.seed)) this.checkFixedLease()
     watchers.catchUp(this.write(WOKEN_KEY, '0', 'the end'))
+    loop.run(loop.now + CONVERGE_TIMEOUT_MS, () =>
+      healthy.every((n) => this.checker.last(n).applied === this.checker.lastCommit),
+    )
+  }
+
+  /**
+   * Checks that no member is evicted while calls to one of them keep the cluster awake, and that
+   * the cluster then sleeps even if that member has become slow.
+   */
+  private checkSteadyMembers(): void {
+    const { loop, net, prng, healthy } = this
+    const called = prng.pick(healthy)
+    const incarnations = () => healthy.map((n) => n.incarnationCount).join()
+    const before = incarnations()
+    for (const end = loop.now + INACTIVITY_MS + 5000; loop.now < end; loop.run(loop.now + 700))
+      this.commit(
+        { kind: 'put', key: WOKEN_KEY, value: `${loop.now}`, lease: '0', prevKv: false },
+        'a steady write',
+        [called],
+      )
+    if (incarnations() !== before) violated(`an awake member was evicted\n${this.describe()}`)
+    // A quorum that needs the slow member must respond within the election timeout.
+    const oneWayMs = Math.max(prng.between(325, 400) - net.latencyMs, 0)
+    net.distance = (...ends) => (ends.includes(called.object) ? oneWayMs : 0)
+    this.waitForSleep()
+    net.distance = () => 0
+    this.watchers.catchUp(this.write(WOKEN_KEY, '0', 'steady'))
     loop.run(loop.now + CONVERGE_TIMEOUT_MS, () =>
       healthy.every((n) => this.checker.last(n).applied === this.checker.lastCommit),
     )

@@ -105,6 +105,7 @@ export class CallDispatcher {
 
   /** Handles one call within a turn. `send` is called once, in this turn or a later one. */
   handle(incoming: quorate.member.ICall, send: Reply): void {
+    this.#engine.sleeper.evictionGuard.onRequest()
     const call = this.#meter.onCall(incoming)
     const { access } = this.#engine
     // Resolve the user first, because the call may invalidate its own token. If this member has not

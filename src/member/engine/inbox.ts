@@ -100,6 +100,7 @@ export class PeerInbox {
    * turn, or a rejection reason.
    */
   onRequest(batch: PeerBatch): (() => Uint8Array) | string {
+    this.#host.sleeper.evictionGuard.onRequest()
     const rejection = this.#validate(batch)
     if (rejection !== null) {
       const removal =

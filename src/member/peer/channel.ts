@@ -9,7 +9,10 @@ import {
   MAX_APPEND_BYTES,
   MAX_PEER_BYTES,
   PIPELINE_TIMEOUT_MS,
+  ROUND_TRIP_MARGIN,
+  SLOW_PEER_TIMEOUT_MS,
   STREAM_BUFFER_BYTES,
+  STREAM_OPEN_MS,
   STREAM_RETRY_MS,
   STREAM_SILENCE_MS,
 } from '../../limits.ts'
@@ -92,9 +95,15 @@ export class Channel {
   #inFlight = false
   /** The size of the latest pipeline request. */
   #requestBytes = 0
+  /** When the latest pipeline request was sent, in milliseconds since the epoch. */
+  #requestAt = 0
+  /** How long the latest request took, or 0 if the peer seems to be down. */
+  #latestRoundTripMs = 0
   #stream: PeerStream | null = null
   /** When the current stream was adopted, in milliseconds since the epoch. */
   #streamSince = 0
+  /** How long the current stream took to open. Infinity if the peer opened it. */
+  #openMs = Number.POSITIVE_INFINITY
   #isOpening = false
   /** When the last stream broke, in milliseconds since the epoch. */
   #brokenAt = Number.NEGATIVE_INFINITY
@@ -118,6 +127,20 @@ export class Channel {
 
   get isStreaming(): boolean {
     return this.#stream !== null
+  }
+
+  /** The latest round trip in milliseconds, or the age of a request that is taking longer. */
+  get roundTripMs(): number {
+    const age = this.#inFlight && !this.#isHanging ? this.#host.clock.now() - this.#requestAt : 0
+    // If the stream opened quickly, a slow request was not due to distance.
+    const atMost = this.#stream === null ? Number.POSITIVE_INFINITY : this.#openMs
+    return Math.min(Math.max(this.#latestRoundTripMs, age), atMost, SLOW_PEER_TIMEOUT_MS)
+  }
+
+  /** Returns a timeout of `usualMs`, or a longer one if the peer is too slow to meet that. */
+  timeoutMs(usualMs: number): number {
+    const neededMs = Math.ceil(ROUND_TRIP_MARGIN * this.#latestRoundTripMs)
+    return Math.max(usualMs, Math.min(neededMs, SLOW_PEER_TIMEOUT_MS))
   }
 
   get hasMessages(): boolean {
@@ -168,6 +191,11 @@ export class Channel {
     this.#bytes = 0
     this.#isTouched = false
     return messages
+  }
+
+  /** Drops the messages that wait for the request in flight. */
+  dropBacklog(): void {
+    if (this.#inFlight) this.take()
   }
 
   // ---- sending ----
@@ -232,7 +260,7 @@ export class Channel {
       ...fields,
       lease: host.leaseMessage(id) ?? null,
     }).finish()
-    const onResult = this.#countRequest(body)
+    const onResult = this.#countRequest(body, timeoutMs)
     host.transport.request(this.info, body, timeoutMs, (result) => {
       onResult(result)
       done(result.ok ? (decodePeerResponse(result.body) ?? MALFORMED_RESPONSE) : result.reason)
@@ -259,8 +287,10 @@ export class Channel {
     const { id } = this.info
     const body = this.#encodeBatch(messages)
     this.#requestBytes = body.length
-    const onResult = this.#countRequest(body)
-    host.transport.request(this.info, body, PIPELINE_TIMEOUT_MS, (result: TransportResult) => {
+    this.#requestAt = host.clock.now()
+    const timeoutMs = this.timeoutMs(PIPELINE_TIMEOUT_MS)
+    const onResult = this.#countRequest(body, timeoutMs)
+    host.transport.request(this.info, body, timeoutMs, (result: TransportResult) => {
       this.#inFlight = false
       host.deliverLater(this)
       onResult(result)
@@ -272,14 +302,20 @@ export class Channel {
   }
 
   /** Counts an outgoing request. Call the returned function with the request's result. */
-  #countRequest(body: Uint8Array): (result: TransportResult) => void {
+  #countRequest(body: Uint8Array, timeoutMs: number): (result: TransportResult) => void {
     const { counts } = this
     const { clock } = this.#host
     counts.onSent(body.length)
     const at = clock.now()
+    const { receivedBytes } = counts
     return (result) => {
-      if (result.ok) counts.onResponse(result.body.length, clock.now() - at)
+      const ms = clock.now() - at
+      if (result.ok) counts.onResponse(result.body.length, ms)
       else counts.onFailure()
+      // If a request failed although the peer made contact meanwhile, the peer may only be slow.
+      const isAlive = result.ok || counts.receivedBytes > receivedBytes
+      const hasClockJumped = ms > 2 * timeoutMs
+      this.#latestRoundTripMs = isAlive && !hasClockJumped ? ms : 0
     }
   }
 
@@ -289,13 +325,14 @@ export class Channel {
     const host = this.#host
     if (this.#isOpening || this.#isWithin(STREAM_RETRY_MS, this.#brokenAt)) return
     this.#isOpening = true
-    host.transport.stream(this.info, {
+    const at = host.clock.now()
+    const events: StreamEvents = {
       open: (stream) => {
         this.#isOpening = false
         if (host.isInactive) stream.close(ASLEEP)
         else {
           host.streams.add(stream)
-          if (this.#stream === null) this.#use(stream)
+          if (this.#stream === null) this.#use(stream, host.clock.now() - at)
           else stream.close(REPLACED)
         }
       },
@@ -310,7 +347,8 @@ export class Channel {
         this.#isOpening = false
         this.#onClose(stream, reason)
       },
-    })
+    }
+    host.transport.stream(this.info, events, this.timeoutMs(STREAM_OPEN_MS))
   }
 
   /**
@@ -321,7 +359,8 @@ export class Channel {
     return Math.abs(this.#host.clock.now() - at) < ms
   }
 
-  #use(stream: PeerStream): void {
+  #use(stream: PeerStream, openMs = Number.POSITIVE_INFINITY): void {
+    this.#openMs = openMs
     this.#stream = stream
     this.#streamSince = this.#host.clock.now()
     this.#silentSince = null
@@ -335,7 +374,7 @@ export class Channel {
    */
   #onAccepted(stream: PeerStream): void {
     const old = this.#stream
-    const isNew = old !== null && this.#isWithin(STREAM_RETRY_MS, this.#streamSince)
+    const isNew = old !== null && this.#isWithin(this.timeoutMs(STREAM_RETRY_MS), this.#streamSince)
     if (isNew && this.#host.id < this.info.id) return
     this.#use(stream)
     old?.close(REPLACED)

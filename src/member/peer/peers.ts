@@ -146,6 +146,11 @@ export class Peers implements Part {
     return this.#channels.get(id)?.counts ?? null
   }
 
+  /** Returns the parts of a peer's channel that depend on its distance. */
+  linkTo(id: MemberId): Pick<Channel, 'roundTripMs' | 'timeoutMs' | 'dropBacklog'> | undefined {
+    return this.#channels.get(id)
+  }
+
   /**
    * Adds a channel for an unrecognized sender so that its requests get responses. It may be a
    * recently added member, or even the leader.

@@ -12,10 +12,12 @@
 import { invariant } from '../../base/invariant.ts'
 import {
   LEADERLESS_SLEEP_TICKS,
+  SLEEP_AFTER_ROUND_TRIPS,
   SLEEP_BACKOFF_MAX,
   SLEEP_OFFER_TICKS,
   SLEEP_QUIET_TICKS,
   SLEEP_TIMEOUT_MS,
+  STREAM_OPEN_MS,
 } from '../../limits.ts'
 import type { Clock, Timer } from '../../ports.ts'
 import type { LogIndex, MemberId, Term } from '../../types.ts'
@@ -45,6 +47,12 @@ export interface SleepParent {
   prepareSleep(): LogEnd | null
   /** Returns the recently responsive peers, in the order they should receive sleep requests. */
   alivePeers(): readonly MemberId[]
+  /** Returns the round trip to the slowest voter that is not known to be down, in milliseconds. */
+  slowestRoundTripMs(): number
+  /** Returns a timeout of `usualMs`, or a longer one if the peer is too slow to meet that. */
+  timeoutMs(peer: MemberId, usualMs: number): number
+  /** Called when the leader stops sending messages. */
+  onSilent(): void
   /** Reports whether these members and this one form a quorum of every voter set. */
   isQuorum(asleep: ReadonlySet<MemberId>): boolean
   /** Ticks since the last contact with the leader. 0 on the leader. */
@@ -78,6 +86,7 @@ export class Sleep {
   /** The number of consecutive idle ticks. */
   #idleTicks = 0
   #silentTicks = 0
+  #maxSilentTicks = 0
   #pending = new Set<MemberId>()
   #asleep = new Set<MemberId>()
   /**
@@ -164,24 +173,21 @@ export class Sleep {
 
   #tick(): void {
     if (this.#state === 'silent') {
-      // The leader's silence always ends before the followers' election timeout.
       this.#silentTicks++
       if (this.#silentTicks === SLEEP_QUIET_TICKS) this.#requestSleep()
-      else if (this.#silentTicks > SLEEP_OFFER_TICKS) this.#abortAttempt()
+      else if (this.#silentTicks > this.#maxSilentTicks) this.#abortAttempt()
       return
     }
     if (this.#state !== 'awake') return
     this.#idleTicks = this.#parent.isBusy() ? 0 : this.#idleTicks + 1
-    if (
-      this.#idleTicks >=
-        this.#afterTicks * Math.min(2 ** this.#failedAttempts, SLEEP_BACKOFF_MAX) &&
-      this.#parent.prepareSleep() !== null
-    ) {
+    if (this.#isIdleLongEnough && this.#parent.prepareSleep() !== null) {
       // Wait for the messages in flight to arrive. They would otherwise wake members that had just
       // agreed to sleep.
       this.#state = 'silent'
       this.#silentTicks = 0
+      this.#maxSilentTicks = SLEEP_OFFER_TICKS
       this.#attempt++
+      this.#parent.onSilent()
       return
     }
     this.#parent.tick()
@@ -189,6 +195,15 @@ export class Sleep {
     if (ticksSinceLeader > LEADERLESS_SLEEP_TICKS && this.#idleTicks > LEADERLESS_SLEEP_TICKS) {
       this.#sleep('leaderless')
     }
+  }
+
+  get #isIdleLongEnough(): boolean {
+    const backoff = Math.min(2 ** this.#failedAttempts, SLEEP_BACKOFF_MAX)
+    if (this.#idleTicks < this.#afterTicks * backoff) return false
+    // Until it has a stream, a slow voter gets only one heartbeat per round trip and may campaign.
+    // Members that are awake reject it, but sleeping members would elect it.
+    const ms = this.#parent.slowestRoundTripMs()
+    return ms < STREAM_OPEN_MS || this.#idleTicks * this.#tickMs >= SLEEP_AFTER_ROUND_TRIPS * ms
   }
 
   #requestSleep(): void {
@@ -201,7 +216,12 @@ export class Sleep {
     this.#asleep = new Set()
     this.#pending = new Set(this.#parent.alivePeers())
     for (const peer of [...this.#pending]) {
-      this.#parent.requestSleep(peer, logEnd, SLEEP_TIMEOUT_MS, (response) => {
+      // Waiting for a slow peer starts no election. Its request follows the last heartbeat as
+      // closely as any other, and stops its election timer whether it accepts or declines.
+      const timeoutMs = this.#parent.timeoutMs(peer, SLEEP_TIMEOUT_MS)
+      const extraTicks = Math.ceil((timeoutMs - SLEEP_TIMEOUT_MS) / this.#tickMs)
+      this.#maxSilentTicks = Math.max(this.#maxSilentTicks, SLEEP_OFFER_TICKS + extraTicks)
+      this.#parent.requestSleep(peer, logEnd, timeoutMs, (response) => {
         if (this.#state !== 'silent' || this.#attempt !== attempt) return
         this.#pending.delete(peer)
         if (response === 'asleep') this.#asleep.add(peer)

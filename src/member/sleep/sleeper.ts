@@ -3,8 +3,16 @@
  * and which leader it contacts on waking. The timing is decided in member/sleep/sleep-protocol.ts.
  */
 
-import { FIRST_ENTRY_TICKS, SLEEP_BYTES, SLEEP_ENTRIES, SLEEP_ROWS } from '../../limits.ts'
+import {
+  ELECTION_TICKS,
+  FIRST_ENTRY_TICKS,
+  SLEEP_BYTES,
+  SLEEP_ENTRIES,
+  SLEEP_ROWS,
+  SLOW_PEER_TIMEOUT_MS,
+} from '../../limits.ts'
 import type { Store } from '../../mvcc/index.ts'
+
 import { type Ports, TIMED_OUT } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
@@ -20,6 +28,7 @@ import type { Deadlines } from '../turn/deadlines.ts'
 import type { Watches } from '../watch/streams.ts'
 import type { AbsentMembers } from './absent-members.ts'
 import { AwakeMeter } from './awake-meter.ts'
+import { EvictionGuard } from './eviction-guard.ts'
 import { type LogEnd, Sleep } from './sleep-protocol.ts'
 
 /** Responses to messages that were sent before the leader went silent. */
@@ -47,6 +56,7 @@ export interface SleeperHost {
   readonly watches: Watches
   readonly physical: PhysicalCompaction
   readonly absent: AbsentMembers
+  readonly quota: { readonly isFull: boolean }
   readonly safeMode: { readonly isActive: boolean }
   readonly consensus: {
     /** Persists the leader and the commit index so that they survive a restart. */
@@ -73,6 +83,7 @@ export interface SleeperHost {
 /** Connects the sleep protocol to the member, and finds the leader after a wake. */
 export class Sleeper {
   readonly meter: AwakeMeter
+  readonly evictionGuard: EvictionGuard
   readonly #host: SleeperHost
   readonly #sleep: Sleep
   /** The leader at the time of the last sleep. It is contacted first if no leader is known. */
@@ -80,6 +91,9 @@ export class Sleeper {
   #leaderTick = 0
   /** True if no leader has made contact since the member woke. */
   #awaitingLeader = true
+  /** The election timer stands still until this tick, unless the leader makes contact first. */
+  #pausedUntil = 0
+  readonly #pauseTicks: number
   #isWaking = false
   #releasePending = false
 
@@ -91,7 +105,9 @@ export class Sleeper {
   ) {
     this.#host = host
     this.meter = new AwakeMeter(ports, host.peers.sent)
+    this.evictionGuard = new EvictionGuard(host)
     this.#lastLeader = lastLeader
+    this.#pauseTicks = SLOW_PEER_TIMEOUT_MS / options.tickMs - ELECTION_TICKS
     const self = this
     this.#sleep = new Sleep(
       {
@@ -99,12 +115,22 @@ export class Sleeper {
         wakeReason: () => host.wakeReason(),
         prepareSleep: () => this.#prepareSleep(),
         alivePeers: () => this.#alivePeers(),
+        slowestRoundTripMs: () =>
+          Math.max(...host.conf.voters.map((id) => host.peers.linkTo(id)?.roundTripMs ?? 0)),
+        timeoutMs: (peer, usualMs) => host.peers.linkTo(peer)?.timeoutMs(usualMs) ?? usualMs,
+        onSilent: () => {
+          // Queued heartbeats could leave after the sleep request, and wake the peer again.
+          for (const id of this.#alivePeers()) host.peers.linkTo(id)?.dropBacklog()
+        },
         isQuorum: (asleep) => this.#isQuorum(asleep),
         get ticksSinceLeader() {
           return self.#ticksSinceLeader
         },
         turn: (fn) => host.turn(fn),
-        tick: () => host.tick(),
+        tick: () => {
+          this.evictionGuard.tick(ports.clock.now())
+          host.tick()
+        },
         requestSleep: (peer, logEnd, timeoutMs, done) =>
           this.#requestSleep(peer, logEnd, timeoutMs, done),
         beforeSleep: (reason) => this.#beforeSleep(reason),
@@ -163,6 +189,7 @@ export class Sleeper {
   onLeaderContact(): void {
     this.#leaderTick = this.#host.ticks
     this.#awaitingLeader = false
+    this.#pausedUntil = 0
     this.#host.leases.onLeaderContact()
   }
 
@@ -199,7 +226,11 @@ export class Sleeper {
   onSleepRequest(from: MemberId, logEnd: quorate.member.ISleep): boolean {
     const { leader, term, role } = this.#host
     if (leader !== from || term !== toNumber(logEnd.term) || role !== Role.Follower) return false
-    return this.#appliedAll(logIndex(toNumber(logEnd.index))) && this.#sleep.onSleepRequest()
+    if (this.#appliedAll(logIndex(toNumber(logEnd.index))) && this.#sleep.onSleepRequest())
+      return true
+    // The leader is silent until it has this response, so its next heartbeat is a round trip away.
+    this.#pausedUntil = this.#host.ticks + this.#pauseTicks
+    return false
   }
 
   // ---- per-turn processing ----
@@ -223,12 +254,13 @@ export class Sleeper {
   /**
    * Appends the term's first entry if nothing has been written since this member woke as leader. A
    * member with a longer log than the others needs that entry to determine which of its entries are
-   * committed.
+   * committed. On a follower that has declined to sleep, restarts the election timeout.
    */
   tick(): void {
     const { role, ticks, raft } = this.#host
     if (role === Role.Leader && ticks - this.#leaderTick >= FIRST_ENTRY_TICKS)
       raft.writeFirstEntry()
+    if (role === Role.Follower && ticks <= this.#pausedUntil) raft.wake()
   }
 
   /** Releases the resources that a sleeping member must not hold. Runs after the turn. */

@@ -93,6 +93,13 @@ export class Deadlines {
     }
   }
 
+  /** Makes the alarm fire at once. Its turn then sets it again for the earliest deadline. */
+  triggerAlarm(now: number): void {
+    // In safe mode, alarms do not reach `fire`.
+    this.#armed = this.#alarm.get()
+    this.#armBy(now, now)
+  }
+
   /**
    * Called before the member sleeps. Postpones an alarm that is set too early, since it would wake
    * an evicted member for nothing.
@@ -108,7 +115,10 @@ export class Deadlines {
    */
   armAlarm(now: number): void {
     if (this.earliest === null) return
-    const first = Math.min(this.earliest, now + FURTHEST_MS)
+    this.#armBy(Math.min(this.earliest, now + FURTHEST_MS), now)
+  }
+
+  #armBy(first: number, now: number): void {
     if (this.#armed !== null && this.#armed <= first && now - this.#armed < LOST_MS) return
     this.#armed = first
     this.#alarm.set(first)

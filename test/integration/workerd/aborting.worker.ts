@@ -82,8 +82,8 @@ export class QuorateMember extends Member {
       },
       transport: {
         request: withFaults('request', (...args) => transport.request(...args)),
-        stream: withFaults('stream', (to, events) => {
-          const stream = transport.stream(to, events)
+        stream: withFaults('stream', (to, events, openTimeoutMs) => {
+          const stream = transport.stream(to, events, openTimeoutMs)
           return {
             send: withFaults('send', (body) => stream.send(body)),
             get buffered() {

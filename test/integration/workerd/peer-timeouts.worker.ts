@@ -5,7 +5,7 @@
 import { DurableObject } from 'cloudflare:workers'
 import { ConnectionLimiter } from '../../../src/durable/connection-limiter.ts'
 import { DurableTransport } from '../../../src/durable/transport.ts'
-import { MAX_CALLS_IN_FLIGHT } from '../../../src/limits.ts'
+import { MAX_CALLS_IN_FLIGHT, STREAM_OPEN_MS } from '../../../src/limits.ts'
 import type { TransportResult } from '../../../src/ports.ts'
 
 interface Env {
@@ -36,11 +36,15 @@ export class QuorateMember extends DurableObject<Env> {
       )
     const stream = (object: string) =>
       new Promise((resolve) =>
-        transport.stream(addressOf(object), {
-          open: () => resolve(timed('open')),
-          message: () => {},
-          close: (_, reason) => resolve(timed(reason)),
-        }),
+        transport.stream(
+          addressOf(object),
+          {
+            open: () => resolve(timed('open')),
+            message: () => {},
+            close: (_, reason) => resolve(timed(reason)),
+          },
+          STREAM_OPEN_MS,
+        ),
       )
     const hung = Array.from({ length: MAX_CALLS_IN_FLIGHT }, (_, i) => `hung${i}`)
     const requests = Promise.all(hung.map((object) => request(object, REQUEST_MS)))

@@ -65,9 +65,9 @@ describe('automatic compaction', () => {
     expect(compacted()).toBe(first)
     expect(half).toBeGreaterThan(MINUTE)
     cluster.until(() => compacted() === second, 15 * MINUTE)
-    cluster.run(MINUTE)
+    cluster.runWithRequests(MINUTE)
     const { alarmsSet } = cluster
-    cluster.run(60 * MINUTE)
+    cluster.runWithRequests(60 * MINUTE)
     expect(cluster.alarmsSet).toBe(alarmsSet)
     expect(cluster.members.map((n) => n.disk.alarm)).toEqual([null, null, null])
   })
@@ -125,9 +125,9 @@ describe('automatic compaction', () => {
     const newest = put(20)
     cluster.until(() => compacted() > 0, 6 * MINUTE)
     expect(compacted()).toBe(newest - 10)
-    cluster.run(MINUTE)
+    cluster.runWithRequests(MINUTE)
     const { alarmsSet } = cluster
-    cluster.run(60 * MINUTE)
+    cluster.runWithRequests(60 * MINUTE)
     expect(cluster.alarmsSet).toBe(alarmsSet)
   })
 
@@ -189,7 +189,7 @@ describe('automatic compaction', () => {
   it('is off by default', { tags: 'slow' }, () => {
     cluster = Cluster.alwaysAwake(4, SLOW_TICKS)
     put(20)
-    cluster.run(120 * MINUTE)
+    cluster.runWithRequests(120 * MINUTE)
     expect(compacted()).toBe(-1)
     expect(cluster.alarmsSet).toBe(0)
   })

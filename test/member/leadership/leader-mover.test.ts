@@ -169,5 +169,6 @@ test('the cluster sleeps after a transfer and does no further work', () => {
   const { steps } = cluster
   cluster.run(60 * MINUTE)
   expect(cluster.steps).toBe(steps)
-  expect(cluster.alarmsSet).toBe(0)
+  // The two members without callers each needed one alarm to stay in memory.
+  expect(cluster.alarmsSet).toBe(2)
 })

@@ -60,7 +60,7 @@ describe('while CORRUPT is active', () => {
       const cluster = createCluster({ sleepAfterTicks })
       expireUnderAlarm(cluster, 5, waitMs)
       const before = [indexes(cluster), cluster.rowsWritten, cluster.alarmsSet]
-      cluster.run(waitMs)
+      cluster.runWithRequests(waitMs)
       expect([indexes(cluster), cluster.rowsWritten, cluster.alarmsSet]).toEqual(before)
     }
   })

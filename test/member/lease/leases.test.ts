@@ -422,9 +422,9 @@ describe('with members killed at arbitrary times', () => {
     }
     // If it stays awake for long, it checks less and less often.
     cluster.until(() => leader.alive, 700_000)
-    cluster.run(1_200_000)
+    cluster.runWithRequests(1_200_000)
     const before = leader.alarmsSet
-    cluster.run(3_600_000)
+    cluster.runWithRequests(3_600_000)
     expect(leader.alarmsSet - before).toBeLessThan(12)
     expect(leader.disk.alarm).not.toBe(null)
   })

@@ -55,7 +55,7 @@ function delayedTransport(transport: Transport, latencyTo: (region: string) => n
         ms,
       )
     },
-    stream(to, events) {
+    stream(to, events, openTimeoutMs) {
       const ms = latencyTo(to.region)
       const wrappers = new Map<PeerStream, PeerStream>()
       const wrap = (inner: PeerStream): PeerStream => {
@@ -76,7 +76,7 @@ function delayedTransport(transport: Transport, latencyTo: (region: string) => n
         message: (stream, body) => void setTimeout(() => events.message(wrap(stream), body), ms),
         close: (stream, reason) => void setTimeout(() => events.close(wrap(stream), reason), ms),
       }
-      return wrap(transport.stream(to, delayedEvents))
+      return wrap(transport.stream(to, delayedEvents, openTimeoutMs))
     },
   }
 }

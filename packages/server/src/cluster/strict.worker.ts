@@ -191,8 +191,8 @@ function sizeOf(value: unknown): number {
 function gatedTransport(transport: Transport, gate: OutputGate): Transport {
   return {
     request: gate.hold(transport.request.bind(transport)),
-    stream(to, events) {
-      const stream = transport.stream(to, events)
+    stream(to, events, openTimeoutMs) {
+      const stream = transport.stream(to, events, openTimeoutMs)
       gate.guard(stream)
       return stream
     },
