@@ -25,10 +25,7 @@ export const STREAM_OPEN_MS = 800
 /** A slow peer's timeouts are at least this multiple of its latest round trip. */
 export const ROUND_TRIP_MARGIN = 1.5
 
-/**
- * The longest timeout that a slow peer gets. If exceeded: the peer is unreachable. Test:
- * `test/member/sleep/distant-regions.test.ts`
- */
+/** The longest timeout that a slow peer gets. If exceeded: its requests fail. */
 export const SLOW_PEER_TIMEOUT_MS = 3000
 
 /**
