@@ -12,7 +12,6 @@ import {
   SLOW_PEER_TIMEOUT_MS,
 } from '../../limits.ts'
 import type { Store } from '../../mvcc/index.ts'
-
 import { type Ports, TIMED_OUT } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
