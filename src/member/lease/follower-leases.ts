@@ -20,6 +20,8 @@ export class FollowerLeases implements LeaseRole {
   #awaitingLeader = false
   /** The delay after the last check, in milliseconds. 0 before the first check. */
   #backoffMs = 0
+  /** True if this turn has applied a grant. */
+  #hasGranted = false
 
   constructor(parts: LeaseParts) {
     this.#parts = parts
@@ -59,10 +61,16 @@ export class FollowerLeases implements LeaseRole {
   }
 
   onGranted({ due }: GrantedLease): void {
-    const { deadlines, store } = this.#parts.host
-    store.sweepLeases(false, this.#parts.ports.clock.now(), 'write')
+    const { deadlines } = this.#parts.host
+    this.#hasGranted = true
     const at = due + this.#slack
     if (at < (deadlines.get('lease') ?? Number.POSITIVE_INFINITY)) deadlines.set('lease', at)
+  }
+
+  endTurn(): void {
+    const { host, ports } = this.#parts
+    if (this.#hasGranted) host.store.sweepLeases(false, ports.clock.now(), 'write')
+    this.#hasGranted = false
   }
 
   messageFor(to: MemberId, leader: MemberId, tick: number): LeaseMessage | null {

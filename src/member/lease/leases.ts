@@ -143,7 +143,7 @@ export class Leases {
     const renewalsOnly = store.pendingJob !== null
     this.#leaderLeases?.serveConfirmed(renewalsOnly)
     this.#requests.serve(store.appliedIndex, renewalsOnly)
-    this.#leaderLeases?.endTurn()
+    this.#role.endTurn()
     this.#fixed.endTurn()
   }
 

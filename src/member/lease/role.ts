@@ -77,6 +77,8 @@ export interface LeaseRole {
   sendRequests(leader: MemberId): void
   /** Called when the grant of an ordinary lease is applied. */
   onGranted(grant: GrantedLease): void
+  /** Called once the due times of all the turn's grants have been corrected. */
+  endTurn(): void
   /** Returns the lease message for the next batch to `to`, or null if there is none. */
   messageFor(to: MemberId, leader: MemberId, tick: number): LeaseMessage | null
   /**

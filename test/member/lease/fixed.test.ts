@@ -1,5 +1,5 @@
 /** Fixed leases, and the correction of due times from a fast clock. All times are virtual. */
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { AlarmAction, AlarmType } from '../../../src/etcd/maintenance.ts'
 import { LEASE_SWEEP_ROWS, MAX_EXPIRING } from '../../../src/limits.ts'
 import { leaseId } from '../../../src/types.ts'
@@ -168,6 +168,19 @@ describe.each([
     const age = start(cluster, fast, request)
     cluster.leader.moveLeader(next.id)
     expect(age()).toBe(TTL)
+  })
+
+  test('from a fast proposer is corrected without a scan, also in a batch', () => {
+    const cluster = newCluster()
+    const [fast, other] = cluster.bothFollowers
+    fast.node.jump(30_000)
+    const run = vi.spyOn(other.disk, 'run')
+    other.partition()
+    grantMany(fast, request, 3, TTL)
+    other.heal()
+    cluster.sleep()
+    const updates = run.mock.calls.filter(([text]) => text.startsWith('UPDATE lease'))
+    expect(updates.map(([text]) => text.includes('WHERE id ='))).toEqual([true, true, true])
   })
 
   test('ends on time if all clocks were fast until a restart', () => {
