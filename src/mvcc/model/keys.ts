@@ -23,6 +23,13 @@ export function byteString(bytes: Uint8Array): string {
   return s
 }
 
+/** The inverse of {@link byteString}. */
+export function fromByteString(name: string): Uint8Array {
+  const bytes = new Uint8Array(name.length)
+  for (let i = 0; i < name.length; i++) bytes[i] = name.charCodeAt(i)
+  return bytes
+}
+
 export function requestIdOf(bytes: Uint8Array): RequestId {
   return requestId(hexOf(bytes))
 }
@@ -56,6 +63,18 @@ export function inSpan(key: Uint8Array, span: Span): boolean {
   return (
     compareBytes(key, span.start) >= 0 && (span.end === null || compareBytes(key, span.end) < 0)
   )
+}
+
+/** Like `inSpan`, but for many results of `byteString`. Strings compare much faster than bytes. */
+export function spanTest(span: Span): (name: string) => boolean {
+  const start = byteString(span.start)
+  const end = span.end && byteString(span.end)
+  return (name) => name >= start && (end === null || name < end)
+}
+
+/** Returns the total length of a span's bounds. */
+export function spanBytes({ start, end }: Span): number {
+  return start.length + (end?.length ?? 0)
 }
 
 /** Reports whether a span covers all keys. The empty key does not exist. */

@@ -35,6 +35,9 @@ export const PURGE_VERSIONS = 256 * KiB
 export const PURGE_VERSIONS_FIRST = 256
 /** Reading this many versions from a history row costs as much as reading one row. */
 export const VERSIONS_PER_ROW = 8
+/** Comparing this many keys in memory, or this many of their bytes, costs as much as one row. */
+export const COMPARED_KEYS_PER_ROW = 32
+export const COMPARED_BYTES_PER_ROW = 4 * KiB
 /** Starting a scan costs as much as reading this many rows, even if its range is empty. */
 export const QUERY_ROWS = 8
 /** Following a link to a key's older version costs as much as reading this many rows. */

@@ -76,7 +76,8 @@ export class KeyCounter {
     budget.rows -= 1 + Math.ceil((count * rowCost(next)) / COUNTED_PER_ROW)
     this.#from = count < limit || single ? null : next
     const page = { start: from, end: this.#from ?? end, single: false }
-    if (Number(changed) === 0 && (source === 'all' || live.deletedAfter(at, page).length === 0)) {
+    const lacksDeleted = source !== 'all' && live.deletedAfter(at, page, budget).length > 0
+    if (Number(changed) === 0 && !lacksDeleted) {
       this.total += Number(present)
       live.onTombstonesRead(count - Number(present))
       this.#pageRows = Math.min(MAX_PAGE_ROWS, this.#pageRows * 2)
@@ -88,7 +89,7 @@ export class KeyCounter {
 
   /** A version reference includes the tombstone flag, so the version itself need not be read. */
   #runChanged(scan: NewestScan, budget: Budget): void {
-    const keys = scan.next(rowLimit(budget.rows, MIN_PAGE_ROWS))
+    const keys = scan.next(rowLimit(budget.rows, MIN_PAGE_ROWS), budget)
     for (const { key } of keys) budget.rows -= rowCost(key)
     for (const ref of this.#store.versions.refsAt(keys, this.#at, budget))
       if (ref?.deleted === false) this.total++

@@ -11,7 +11,7 @@ import {
   type Revision,
   revision,
 } from '../../types.ts'
-import { coversAllKeys, type Span } from '../model/keys.ts'
+import { coversAllKeys, type Span, spanBytes } from '../model/keys.ts'
 import {
   COUNTED_SPAN_BYTES,
   COUNTS_SHARED,
@@ -200,7 +200,8 @@ export class StoreState implements ScanSource {
   flushSpan(span: Span): void {
     const { versions, unwrittenRows } = this
     const rows = unwrittenRows + versions.unwrittenBytes / BYTES_PER_ROW
-    if (rows >= UNWRITTEN_ROWS_AT_SCAN || versions.hasUnwrittenIn(span)) this.flush()
+    const isSearchSlow = rows >= UNWRITTEN_ROWS_AT_SCAN || spanBytes(span) > BYTES_PER_ROW
+    if (isSearchSlow || versions.hasUnwrittenIn(span)) this.flush()
   }
 
   /** Whether the buffered changes have reached a flush threshold. */
@@ -367,7 +368,7 @@ export class StoreState implements ScanSource {
  * Reports whether a count can be cached. The read point must be at the end of a revision, and the
  * span's keys must be short.
  */
-function isCacheable({ start, end }: Span, at: ReadPoint): boolean {
+function isCacheable(span: Span, at: ReadPoint): boolean {
   if (at.sub !== Number.MAX_SAFE_INTEGER) return false
-  return start.length + (end?.length ?? 0) <= COUNTED_SPAN_BYTES
+  return spanBytes(span) <= COUNTED_SPAN_BYTES
 }

@@ -2,8 +2,10 @@ import { compareBytes } from '../../base/bytes.ts'
 import { blob } from '../../base/sql.ts'
 import type { Sql } from '../../ports.ts'
 import { following, MAX_REVISION, type Revision, revision } from '../../types.ts'
-import { byteString, inSpan, type Span } from '../model/keys.ts'
+import { byteString, fromByteString, type Span, spanBytes, spanTest } from '../model/keys.ts'
 import {
+  COMPARED_BYTES_PER_ROW,
+  COMPARED_KEYS_PER_ROW,
   HISTORY_ROW_BYTES,
   LOOK_BACK_PER_TOMBSTONE,
   LOOK_BACK_ROWS,
@@ -11,6 +13,7 @@ import {
   RECENT_DELETES,
   VERSIONS_PER_ROW,
 } from '../model/limits.ts'
+import type { Version } from '../model/version.ts'
 import { type RowKey, rowBefore } from './history-table.ts'
 import { type NewestVersion, readKeys } from './key-table.ts'
 import { createLiveIndex, findLiveIndex, type KeySource, type LiveIndex } from './live-index.ts'
@@ -19,7 +22,8 @@ import { decodeRecords, recordToVersion } from './record.ts'
 import { afterRevision, beforeChange, isVisibleAt, type ReadPoint } from './versions.ts'
 
 interface Delete {
-  readonly key: Uint8Array
+  /** The key as a `byteString`. */
+  readonly name: string
   readonly rev: Revision
   readonly sub: number
 }
@@ -33,6 +37,12 @@ export interface KeyPage<T> {
 
 /** The approximate memory used by a `Delete`, without its key. */
 const DELETE_BYTES = 200
+
+/** Returns the cost of comparing each of these keys once, in rows. */
+function compareCost(names: readonly string[]): number {
+  const bytes = names.reduce((sum, name) => sum + name.length, 0)
+  return names.length / COMPARED_KEYS_PER_ROW + bytes / COMPARED_BYTES_PER_ROW
+}
 
 /**
  * Lets scans skip deleted keys. A key that was live at a read point is either in the live index or
@@ -92,16 +102,15 @@ export class LiveKeys {
     this.#allowance = 0
   }
 
-  onDeleted({ key, rev, sub }: Delete): void {
-    if (isVisibleAt(rev, sub, this.#horizon)) return
-    this.#deletes.push(this.#retain({ key, rev, sub }))
+  onDeleted(tombstone: Version): void {
+    if (isVisibleAt(tombstone.rev, tombstone.sub, this.#horizon)) return
+    this.#deletes.push(this.#retain(tombstone))
     this.#trim()
   }
 
-  /** Copies the key, because a view would keep its request or row in memory. */
-  #retain({ key, rev, sub }: Delete): Delete {
+  #retain({ key, rev, sub }: Version): Delete {
     this.#keyBytes += key.length
-    return { key: new Uint8Array(key), rev, sub }
+    return { name: byteString(key), rev, sub }
   }
 
   #trim(): void {
@@ -109,8 +118,8 @@ export class LiveKeys {
     if (deletes.length <= 2 * RECENT_DELETES && this.#keyBytes <= 2 * RECENT_DELETE_BYTES) return
     let dropped = 0
     while (deletes.length - dropped > RECENT_DELETES || this.#keyBytes > RECENT_DELETE_BYTES) {
-      const { key, rev, sub } = deletes[dropped++] as Delete
-      this.#keyBytes -= key.length
+      const { name, rev, sub } = deletes[dropped++] as Delete
+      this.#keyBytes -= name.length
       this.#horizon = { main: rev, sub: sub + 1 }
     }
     deletes.splice(0, dropped)
@@ -161,12 +170,12 @@ export class LiveKeys {
   }
 
   /** Returns the keys in a span that were deleted after `at`. They may have been created again. */
-  deletedAfter(at: ReadPoint, span: Span): Uint8Array[] {
+  deletedAfter(at: ReadPoint, span: Span, budget: { rows: number }): string[] {
     const first = this.#deletes.findLastIndex(({ rev, sub }) => isVisibleAt(rev, sub, at)) + 1
-    return this.#deletes
-      .slice(first)
-      .map(({ key }) => key)
-      .filter((key) => inSpan(key, span))
+    const names = this.#deletes.slice(first).map(({ name }) => name)
+    if (names.length === 0) return names
+    budget.rows -= compareCost(names) + spanBytes(span) / COMPARED_BYTES_PER_ROW
+    return names.filter(spanTest(span))
   }
 
   /** Merges the keys deleted after `at` into a page from the index, keeping up to `limit` keys. */
@@ -175,15 +184,20 @@ export class LiveKeys {
     span: Span,
     at: ReadPoint,
     limit: number,
+    budget: { rows: number },
     backward = false,
   ): KeyPage<T | NewestVersion> {
     const order = (a: Uint8Array, b: Uint8Array) => (backward ? -1 : 1) * compareBytes(a, b)
     const last = page.ended ? undefined : page.keys.at(-1)
-    const deleted = this.deletedAfter(at, span).filter((key) => !last || order(key, last.key) < 0)
+    const covered = last && (backward ? { start: last.key } : { end: last.key })
+    const deleted = this.deletedAfter(at, { ...span, ...covered }, budget)
     if (deleted.length === 0) return page
-    const missing = new Map(deleted.map((key) => [byteString(key), key]))
+    budget.rows -= compareCost(deleted) * Math.log2(deleted.length)
+    const missing = new Set(deleted)
     for (const { key } of page.keys) missing.delete(byteString(key))
-    const rows = readKeys(this.#sql, [...missing.values()].sort(order).slice(0, limit))
+    const sorted = [...missing].sort()
+    const nearest = backward ? sorted.slice(-limit) : sorted.slice(0, limit)
+    const rows = readKeys(this.#sql, nearest.map(fromByteString))
     return {
       keys: [...page.keys, ...rows].sort((a, b) => order(a.key, b.key)).slice(0, limit),
       ended: page.ended && page.keys.length + missing.size <= limit,

@@ -197,7 +197,7 @@ export class Scan {
     const maxRows = rowLimit(budget.rows, Math.min(this.#page, useful))
     const rowsThatFit = Math.ceil((2 * Math.max(0, budget.bytes)) / (this.#size + 1))
     const from = (this.#backward ? rest.end : rest.start) ?? EMPTY
-    const limit = rowLimitAfter(from, Math.max(1, Math.min(maxRows, rowsThatFit)))
+    const limit = rowLimitAfter(from, Math.min(maxRows, Math.max(1, rowsThatFit, this.#deadRows)))
     this.#page = Math.min(SCAN_PAGE_ROWS, this.#page * 4)
     const { page, remainder } =
       source === 'all' &&
@@ -205,7 +205,7 @@ export class Scan {
       this.#deadRows >= DEAD_ROWS_THRESHOLD &&
       from.length <= LONG_KEY_BYTES
         ? this.#readPresent(rest, limit, budget)
-        : this.#read(source, rest, limit)
+        : this.#read(source, rest, limit, budget)
     const large = this.#mode === 'meta' ? -1 : page.findIndex(({ size }) => size > this.#largest)
     const keys = large < 0 ? page : page.slice(0, large)
     const versions = this.#resolveVersions(keys, budget)
@@ -261,14 +261,16 @@ export class Scan {
     return this.#backward ? { ...rest, end: key } : { ...rest, start: successor(key) }
   }
 
-  #read(source: KeySource, rest: Span, limit: number): Page {
+  #read(source: KeySource, rest: Span, limit: number, budget: Budget): Page {
     this.#store.flushSpan(rest)
     const { sql, live } = this.#store
     const { main } = this.#at
     const text = (this.#backward ? BACKWARD : FORWARD)[this.#mode][source]
     const page = decodePage(readKeyRows(sql, limit, ...bindSpan(text, [main], rest, [])))
-    if (source !== 'all')
-      return this.#toPage(rest, live.addDeleted(page, rest, this.#at, limit, this.#backward), null)
+    if (source !== 'all') {
+      const merged = live.addDeleted(page, rest, this.#at, limit, budget, this.#backward)
+      return this.#toPage(rest, merged, null)
+    }
     live.onTombstonesRead(countTombstones(page))
     return this.#toPage(rest, page, null)
   }
@@ -360,7 +362,7 @@ export class NewestScan {
   }
 
   /**
-   * Returns up to `limit` keys, including deleted ones. Returns fewer at the end or if the keys are
+   * Returns up to `limit` keys, which may be deleted. Returns fewer at the end or if the keys are
    * long. If they cannot be read in bulk, `budget` is charged one row for each.
    */
   next(limit: number, budget = { rows: 0 }): readonly KeyState[] {
@@ -383,7 +385,7 @@ export class NewestScan {
     if (since === null) return this.#query('all', rest, limit, budget)
     const source = live.sourceAt(since, budget)
     const page = this.#query(source, rest, limit, budget)
-    if (source !== 'all') return live.addDeleted(page, rest, since, limit)
+    if (source !== 'all') return live.addDeleted(page, rest, since, limit, budget)
     live.onTombstonesRead(countTombstones(page))
     return page
   }

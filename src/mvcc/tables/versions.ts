@@ -10,7 +10,7 @@ import {
   type Revision,
   revision,
 } from '../../types.ts'
-import { byteString, inSpan, type Span } from '../model/keys.ts'
+import { byteString, type Span, spanTest } from '../model/keys.ts'
 import {
   BULK_DELETE_KEYS,
   KEY_CACHE_BYTES,
@@ -144,7 +144,7 @@ export class Versions {
   #unwrittenBytes = 0
   /** The newest unflushed version of each key. */
   #newest = new Map<string, NewestVersion>()
-  /** Those of these keys that were created or deleted since the last flush. */
+  /** The keys that were created or deleted since the last flush. */
   readonly #replaced = new Set<string>()
   /**
    * Caches each key's newest stored version, or null if the key has no row. The value is cached
@@ -169,8 +169,7 @@ export class Versions {
 
   /** Reports whether any key in a span has an unflushed version. */
   hasUnwrittenIn(span: Span): boolean {
-    for (const { key } of this.#newest.values()) if (inSpan(key, span)) return true
-    return false
+    return this.#newest.size > 0 && [...this.#newest.keys()].some(spanTest(span))
   }
 
   /** The total size of the unflushed keys, values and origins. */
