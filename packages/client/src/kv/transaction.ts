@@ -136,14 +136,14 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
   }
 
   result(space: KeySpace, response: TxnResponse): TransactionResult<Then, Else> {
-    const { succeeded, responses } = response
+    const { header, succeeded, responses } = response
     const operations: Operations = succeeded ? this.#then : this.#else
-    const results = operations.map((operation, i) =>
-      operation.result(
-        space,
-        responses[i]?.[`response_${operation.kind}` as keyof ResponseOp] as never,
-      ),
-    )
+    const results = operations.map((operation, i) => {
+      const part = responses[i]?.[`response_${operation.kind}` as keyof ResponseOp]
+      // The header of a nested transaction is empty, as in etcd.
+      const whole = operation.kind === 'txn' ? { ...part, header } : part
+      return operation.result(space, whole as never)
+    })
     const result = { succeeded, revision: revisionOf(response), results }
     return withJSON(result) as TransactionResult<Then, Else>
   }
