@@ -5,10 +5,12 @@
  */
 
 import { GB, MESSAGES_PER_REQUEST, PRICES as PER_MILLION } from '../src/base/billing.ts'
+import { REQUEST_WINDOW_ENTRIES } from '../src/limits.ts'
 import { requireOk } from '../test/harness/call-errors.ts'
 import { Cluster, type Config } from '../test/harness/cluster.ts'
 import type { ClusterMember, PendingResponse } from '../test/harness/member.ts'
 import type { SimNode } from '../test/harness/node.ts'
+import { numberedId } from '../test/harness/requests.ts'
 import type { ICall } from '../test/harness/sim-member.ts'
 import type { FakeSocket } from '../test/harness/sockets.ts'
 
@@ -16,7 +18,7 @@ const LATENCY_MS = 80
 const SEED = 11
 /** How long an object can be idle before it is evicted. */
 const IDLE_MS = 10_000
-/** Enough time for a new cluster to go to sleep and be evicted. */
+/** Enough time for a cluster to go to sleep. */
 const SETTLE_MS = 30_000
 /** How often to check for idle members. */
 const IDLE_CHECK_MS = 500
@@ -58,7 +60,28 @@ interface Incarnation {
   readonly wakes: number
 }
 
-/** A simulated cluster with a usage meter. It starts out asleep, with all members evicted. */
+let aged: { readonly images: readonly Uint8Array[]; readonly now: number } | undefined
+
+/**
+ * Returns the databases of a cluster whose log and window of request IDs are full, with a row for
+ * each entry, and that has thousands of deleted keys. A new cluster reads fewer rows.
+ */
+function ageCluster(): NonNullable<typeof aged> {
+  const cluster = new Cluster({ latencyMs: 1, exact: true })
+  const { m1 } = cluster
+  // These must differ from the request IDs of the measured calls.
+  let id = 2 ** 30
+  const unique = () => ({ requestId: numberedId(id++) })
+  for (let lease = 1; lease <= REQUEST_WINDOW_ENTRIES / 2; lease++) {
+    m1.grant(lease, 60, unique())
+    m1.put(`k/${lease}`, '', { lease, ...unique() })
+    m1.revoke(lease, unique())
+  }
+  cluster.sleep(SETTLE_MS)
+  return { images: cluster.members.map(({ disk }) => disk.save()), now: cluster.now }
+}
+
+/** An aged cluster with a usage meter. It starts out asleep, with all members evicted. */
 export class Bill {
   readonly cluster: Cluster
   #calls = 0
@@ -77,11 +100,13 @@ export class Bill {
   #waitingMs = 0
 
   constructor(config: Config = {}) {
-    this.cluster = new Cluster({ seed: SEED, latencyMs: LATENCY_MS, config })
+    this.cluster = new Cluster({ seed: SEED, latencyMs: LATENCY_MS, config, created: false })
+    aged ??= ageCluster()
+    for (const [i, image] of aged.images.entries()) this.cluster.members[i]?.disk.load(image)
+    this.cluster.run(aged.now)
     this.cluster.disableLateAlarms()
     this.#meterPeerRequests()
     this.#evictIdle()
-    this.cluster.run(SETTLE_MS)
   }
 
   /** Schedules a client call to a member, `ms` milliseconds from now. */
@@ -108,6 +133,7 @@ export class Bill {
 
   /** Runs the cluster for `ms` milliseconds and returns the usage in that period. */
   measure(ms: number): Usage {
+    for (const { disk } of this.cluster.members) disk.startMeter()
     const before = this.#totalUsage()
     this.cluster.run(ms)
     this.#checkResponses()

@@ -17,6 +17,7 @@ import { schemas } from './parts/schemas.ts'
 import { size } from './parts/size.ts'
 import { startup } from './parts/startup/index.ts'
 import { watch } from './parts/watch.ts'
+import { year } from './parts/year/index.ts'
 import { type BenchmarkResult, formatTable, formatVerdicts, meetsTarget } from './report.ts'
 
 type Benchmark = (options: Options, log: (text: string) => void) => Promise<BenchmarkResult>
@@ -38,6 +39,7 @@ function selectBenchmarks({ parts }: Options): Benchmark[] {
     ...(parts.has('rollout') || parts.has('rollout-live') ? [liveRollouts] : []),
     ...(parts.has('schemas') ? [schemas] : []),
     ...(parts.has('cost') ? [cost] : []),
+    ...(parts.has('year') ? [year] : []),
     ...(parts.has('scale') ? [scale] : []),
   ]
 }

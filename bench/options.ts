@@ -19,10 +19,11 @@ const PARTS = [
   'rollout-live',
   'schemas',
   'cost',
+  'year',
   'scale',
 ] as const
 /** The benchmarks that run if none are named. */
-const DEFAULT_PARTS = PARTS.filter((name) => name !== 'scale')
+const DEFAULT_PARTS = PARTS.filter((name) => name !== 'year' && name !== 'scale')
 export type Part = (typeof PARTS)[number]
 
 export interface Options {
@@ -31,7 +32,7 @@ export interface Options {
   readonly rounds: number
   readonly long: boolean
   readonly json: boolean
-  /** The SVG file that `distance` draws its chart in, or null. */
+  /** The SVG file that `distance` or `year` draws its chart in, or null. */
   readonly chart: string | null
   /** The number of keys in the small and the large cluster. */
   readonly sizes: readonly [number, number]
@@ -43,7 +44,7 @@ export interface Options {
 
 export const HELP = `Usage: npm run bench -- [benchmarks] [options]
 
-Benchmarks (default: all except scale):
+Benchmarks (default: all except year and scale):
   routes     rate and CPU time of puts and gets by HTTP and gRPC, compared with etcd (needs Go)
   memory     resident memory and restart time, for a small and a large cluster
   size       latency of gets and 1,000-key pages, for a small and a large cluster
@@ -62,6 +63,7 @@ Benchmarks (default: all except scale):
              only its simulated runs, or only its runs in workerd
   schemas    CPU time per put under a schema and under another prefix, compared with no schemas
   cost       billable requests, rows and GB-seconds of typical workloads, on virtual time
+  year       an app's rows, storage and dollars per day as its cluster ages, on virtual time
   scale      time, CPU time and memory of one member with very many keys, compared with etcd
 
 Options:
@@ -71,7 +73,7 @@ Options:
   --keys N           number of keys for scale       1000000
   --before DIR       compare distance, routes, watch, growth, deletion, neighbors and startup
                      with another checkout (create it with git worktree add, then run npm ci in it)
-  --chart FILE       draw the results of distance as an SVG file
+  --chart FILE       draw the results of distance or year as an SVG file
   --long             use the full counts, which takes more than half an hour
   --json             write JSON to stdout and the tables to stderr
 

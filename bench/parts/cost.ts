@@ -209,6 +209,7 @@ function measure(scenario: Scenario, ms: number): Usage {
     throw new Error(
       `${name}: expected ${expectedResponses} responses per watcher, got ${bill.responseCounts}`,
     )
+  bill.cluster.dispose()
   return usage
 }
 

@@ -171,7 +171,7 @@ export class Disk implements Sql {
   }
 
   /** The size without free pages, which is what the platform limits. */
-  private get usedBytes(): number {
+  get usedBytes(): number {
     const pages = (name: string) =>
       this.use(`PRAGMA ${name}`, (s) => (s.get() as unknown as number[])[0] ?? 0)
     return (pages('page_count') - pages('freelist_count')) * 4096
@@ -257,6 +257,17 @@ export class Disk implements Sql {
     this.throwIn = 0
     this.threw = false
     this.reopen(null)
+  }
+
+  /** Returns a copy of the database, for `load`. */
+  save(): Uint8Array {
+    return this.db.serialize()
+  }
+
+  /** Replaces the database with a saved one. The disk must have no turns to lose. */
+  load(bytes: Uint8Array): void {
+    if (this.losesTurns) this.image = { ...this.image, bytes }
+    this.reopen(bytes)
   }
 
   dispose(): void {

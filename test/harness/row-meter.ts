@@ -10,8 +10,9 @@ export interface Rows {
   written: number
 }
 
-/** A table that a statement scans, and the start of its filter. */
-const SCAN = /\b(FROM|JOIN) (\w+)\b(?!\()(?: AS (\w+))?(?:\s+INDEXED BY \w+)?(\s+WHERE\b)?/g
+/** A table that a statement scans, and the start of its filter. Omits a join's outer table. */
+const SCAN =
+  /\b(FROM|JOIN) (\w+)\b(?!\(| CROSS)(?: AS (\w+))?(?:\s+INDEXED BY \w+)?(\s+(?:WHERE|ON)\b)?/g
 const INDEX = /\bON\s+"?\w+"?\s*\((.*?)\)(?:\s*WHERE(.*))?$/s
 
 export class RowMeter {

@@ -14,7 +14,7 @@ const MONTH_MS = 730 * 3_600_000
 /** The price of an HTTP request to a Worker, in dollars. */
 const WORKER_REQUEST_PRICE = 0.3e-6
 /** The daily limits of the free plan. */
-const FREE_PLAN: Usage = {
+export const FREE_PLAN: Usage = {
   requests: 100_000,
   rowsWritten: 100_000,
   rowsRead: 5_000_000,

@@ -1,4 +1,5 @@
-/** Draws latencies as an SVG bar chart that is legible on light and dark pages. */
+/** Draws latencies as an SVG bar chart. */
+import { COLORS, svg, text, WIDTH } from '../../svg.ts'
 
 export interface Bar {
   readonly series: string
@@ -11,14 +12,12 @@ export interface BarGroup {
   readonly bars: readonly Bar[]
 }
 
-const WIDTH = 720
 const LEFT = 190
 const RIGHT = 130
 const TOP = 64
 const BAR = 16
 const GAP = 14
 const GRID_MS = 50
-const COLORS = ['#e8710a', '#7b8794', '#3b82c4']
 
 export function drawChart(title: string, groups: readonly BarGroup[]): string {
   const slowest = Math.max(...groups.flatMap(({ bars }) => bars.map(({ p99 }) => p99)))
@@ -42,18 +41,9 @@ export function drawChart(title: string, groups: readonly BarGroup[]): string {
     `<path d="M${x(i * step)} ${TOP - 6}V${y - 6}" stroke="#e3e6ea"/>`,
     text(x(i * step), y + 10, i === steps ? `${i * step} ms` : String(i * step), 'middle'),
   ])
-  return `${[
-    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${y + 24}" role="img" font-family="system-ui, sans-serif" font-size="12" fill="#1f2933">`,
-    `<title>${title}</title>`,
-    '<rect width="100%" height="100%" rx="6" fill="#fff"/>',
-    `<text x="16" y="26" font-size="14" font-weight="600">${title}</text>`,
+  return svg(title, y + 24, [
     text(16, 45, 'Solid bars are p50 and light bars are p99, in milliseconds. Lower is better.'),
     ...grid.flat(),
     ...shapes,
-    '</svg>',
-  ].join('\n')}\n`
-}
-
-function text(x: number, y: number, content: string, anchor = 'start'): string {
-  return `<text x="${x}" y="${y}" text-anchor="${anchor}">${content}</text>`
+  ])
 }

@@ -63,7 +63,8 @@ export function scriptAt(path: string, conditions: readonly string[]): Script {
   )
 }
 
-export function scriptOf(bundle: () => BuildResult): Script {
+/** V8 compiles scripts with different names separately, even if their code is the same. */
+export function scriptOf(bundle: () => BuildResult, name = ''): Script {
   let evaluate: ((scope: object) => void) | undefined
   return <Exports>(host: Host) => {
     const module = { exports: {} as Exports }
@@ -74,7 +75,7 @@ export function scriptOf(bundle: () => BuildResult): Script {
     const scope = { ...globals, module, require: () => CLOUDFLARE_WORKERS, globalThis: self }
     evaluate ??= new Function(
       `{ ${Object.keys(scope)} }`,
-      `(() => {${bundle().outputFiles?.[0]?.text}})()`,
+      `(() => {${bundle().outputFiles?.[0]?.text}})() // ${name}`,
     ) as () => void
     evaluate(scope)
     return module.exports

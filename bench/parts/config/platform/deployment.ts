@@ -7,11 +7,13 @@ import { centerOf } from './geography.ts'
 import { type Machine, Platform, type PlatformOptions, ROOT_PASSWORD } from './platform.ts'
 
 const ORIGIN = 'https://quorate.example.com'
-const USER = 'app'
+export const USER = 'app'
 /** Long enough for the members to sleep and hibernate, in milliseconds. */
 export const QUIET_MS = 60_000
 
-const startClient = scriptAt('packages/client/src/index.ts', WORKER_CONDITIONS)<typeof quorate>
+export const startClient = scriptAt('packages/client/src/index.ts', WORKER_CONDITIONS)<
+  typeof quorate
+>
 
 /** The configuration is one number, which each write increases. Its fallback is 0. */
 export type Reader = Pick<quorate.Config<{ version: number }>, 'snapshot'>

@@ -92,7 +92,7 @@ export interface ObjectOptions {
 
 export class DurableObject {
   readonly place: Place
-  readonly usage = { requests: 0, messages: 0, rowsRead: 0, rowsWritten: 0, activeMs: 0 }
+  readonly usage = { requests: 0, messages: 0, alarmWrites: 0, activeMs: 0 }
   readonly node: SimNode
   readonly #options: ObjectOptions
   #construct: ((ctx: object) => MemberInstance) | undefined
@@ -125,7 +125,7 @@ export class DurableObject {
     })
     this.node.exact = true
     this.node.exactDelays = PRODUCTION_RULES
-    this.node.disk.losesTurns = false
+    this.node.disk.startMeter()
     this.node.event('start', () => {})
   }
 
@@ -152,6 +152,16 @@ export class DurableObject {
     this.#holds += count
   }
 
+  get isIdle(): boolean {
+    return this.#holds === 0
+  }
+
+  /** Evicts an idle object and drops its alarm, so that it stays stopped until its next request. */
+  stop(): void {
+    this.#instance = undefined
+    this.#setAlarm(null)
+  }
+
   /** Runs a billed event, and starts the object first if it is not in memory. */
   deliver<T>(handle: (instance: MemberInstance) => Promise<T>): Promise<T> {
     const idleMs = this.#holds > 0 ? 0 : this.#options.time.now - this.#changedAt
@@ -163,13 +173,19 @@ export class DurableObject {
   async #start(): Promise<MemberInstance> {
     const { name, time, coldStartMs, load } = this.#options
     await time.sleep(coldStartMs)
+    const { disk } = this.node
     let loading: Promise<unknown> | undefined
     this.#construct ??= load(this)
     const instance = this.#construct({
       id: { name, toString: () => name },
       storage: {
-        sql: { exec: this.#exec, databaseSize: 100_000 },
-        getAlarm: async () => this.node.disk.alarm,
+        sql: {
+          exec: this.#exec,
+          get databaseSize() {
+            return disk.usedBytes
+          },
+        },
+        getAlarm: async () => disk.alarm,
         setAlarm: async (at: number) => this.#setAlarm(at),
         deleteAlarm: async () => this.#setAlarm(null),
       },
@@ -189,18 +205,14 @@ export class DurableObject {
       value instanceof ArrayBuffer ? new Uint8Array(value) : value,
     )
     const { disk } = this.node
-    const before = disk.rows.written
-    const isQuery = /^\s*(SELECT|WITH|PRAGMA)/.test(text)
-    const rows = isQuery ? [...disk.query(text, ...values)] : []
-    if (!isQuery) disk.run(text, ...values)
-    const rowsWritten = disk.rows.written - before
-    this.usage.rowsRead += rows.length
-    this.usage.rowsWritten += rowsWritten
-    return { raw: () => rows.values(), rowsRead: rows.length, rowsWritten }
+    // A query runs only as far as its caller reads it. The disk has the row counts.
+    const rows = /^\s*(SELECT|WITH|PRAGMA)/.test(text) ? disk.query(text, ...values) : null
+    if (rows === null) disk.run(text, ...values)
+    return { raw: () => rows ?? [], rowsRead: 0, rowsWritten: 0 }
   }
 
   #setAlarm(at: number | null): void {
-    this.usage.rowsWritten++
+    this.usage.alarmWrites++
     this.node.disk.setAlarm(at)
     this.node.scheduleAlarm()
   }

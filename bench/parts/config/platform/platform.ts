@@ -3,14 +3,17 @@
  * replace its random network. CPU time is free, except for the start of an edge isolate.
  */
 
+import { type BuildResult, buildSync } from 'esbuild'
 import { PRODUCTION_RULES } from '../../../../packages/server/src/cluster/rules.ts'
 import { MESSAGES_PER_REQUEST, type Usage } from '../../../../src/base/billing.ts'
 import { Loop } from '../../../../test/harness/loop.ts'
 import { EPOCH } from '../../../../test/harness/node.ts'
 import { Prng } from '../../../../test/harness/prng.ts'
 import {
+  buildOptions,
   cachesOf,
-  scriptAt,
+  type Host,
+  scriptOf,
   WORKER_CONDITIONS,
   waitUntil,
 } from '../../../../test/sim/deployment/runtime.ts'
@@ -37,7 +40,16 @@ interface WorkerExports {
   ) => Record<'call' | 'scope' | 'fetch', (...args: unknown[]) => Promise<unknown>>
 }
 
-const startWorker = scriptAt('src/worker/index.ts', WORKER_CONDITIONS)<WorkerExports>
+const WORKER = buildOptions("module.exports = require('./src/worker/index.ts')", WORKER_CONDITIONS)
+let bundle: BuildResult | undefined
+const scripts = new Map<string, ReturnType<typeof scriptOf>>()
+
+/** Each object has its own compiled code. Code that sees the classes of many isolates is slow. */
+function startWorker(host: Host, object = ''): WorkerExports {
+  const script = scripts.get(object) ?? scriptOf(() => (bundle ??= buildSync(WORKER)), object)
+  scripts.set(object, script)
+  return script(host)
+}
 
 export interface PlatformOptions {
   readonly roundTrip?: RoundTrip
@@ -69,24 +81,25 @@ export class Platform {
   httpRequests = 0
   /** Returns the error with which a call to an object fails, if it does. */
   fault: (from: 'edge' | 'peer') => Error | null = () => null
-  readonly #vars: object
+  /** The Worker's variables. An object reads them when it starts. */
+  readonly vars: Record<string, string>
   readonly #cached = new Map<string, Map<string, string>>()
 
   constructor({ roundTrip, coldStartMs, vars }: PlatformOptions) {
     this.roundTrip = roundTrip ?? ROUND_TRIPS.estimated
     this.coldStartMs = coldStartMs ?? PRODUCTION_RULES.coldStartMs
-    this.#vars = { QUORATE_REGIONS: VOTERS.join(), QUORATE_ROOT_PASSWORD: ROOT_PASSWORD, ...vars }
+    this.vars = { QUORATE_REGIONS: VOTERS.join(), QUORATE_ROOT_PASSWORD: ROOT_PASSWORD, ...vars }
   }
 
   /** The usage of all objects so far. */
   get usage(): Usage {
-    const sum = (field: keyof DurableObject['usage']) =>
-      [...this.objects.values()].reduce((total, { usage }) => total + usage[field], 0)
+    const sum = (of: (object: DurableObject) => number) =>
+      [...this.objects.values()].reduce((total, object) => total + of(object), 0)
     return {
-      requests: sum('requests') + sum('messages') / MESSAGES_PER_REQUEST,
-      awakeSeconds: sum('activeMs') / 1000,
-      rowsRead: sum('rowsRead'),
-      rowsWritten: sum('rowsWritten'),
+      requests: sum(({ usage }) => usage.requests + usage.messages / MESSAGES_PER_REQUEST),
+      awakeSeconds: sum(({ usage }) => usage.activeMs) / 1000,
+      rowsRead: sum(({ node }) => node.disk.rows.read),
+      rowsWritten: sum(({ node, usage }) => node.disk.rows.written + usage.alarmWrites),
     }
   }
 
@@ -185,7 +198,7 @@ export class Platform {
           this.#call(from, this.#object(name, locationHint), request).then(resolve, reject)
         }).finally(from instanceof DurableObject ? from.hold() : undefined),
     })
-    return { ...this.#vars, MEMBERS: { idFromName: (name: string) => name, get } }
+    return { ...this.vars, MEMBERS: { idFromName: (name: string) => name, get } }
   }
 
   async #call(from: Sender, to: DurableObject, request: Message): Promise<Message> {
@@ -229,7 +242,7 @@ export class Platform {
   #object(name: string, region: string): DurableObject {
     const { time, coldStartMs, objects } = this
     const load = (object: DurableObject) => {
-      const { QuorateMember } = startWorker(this.hostOf(object))
+      const { QuorateMember } = startWorker(this.hostOf(object), name)
       return (ctx: object) => new QuorateMember(ctx, this.#env(object))
     }
     const place = centerOf(region, `AA${String.fromCharCode(65 + objects.size)}`)
