@@ -5,7 +5,7 @@ import { type Check, outcome } from './check.ts'
 import { untilAsleep } from './idle.ts'
 
 const MINUTES_PER_MONTH = 730 * 60
-/** The monthly cost of one put per minute in docs/reference/pricing.md, for one of its members. */
+/** The monthly cost of one put per minute, for one member of a new cluster. */
 const ESTIMATE_PER_MEMBER = 0.71 / 3
 /** Distance and failed attempts to sleep add awake time. A cluster that never sleeps is at 18. */
 const MAX_ESTIMATE_FACTOR = 5
