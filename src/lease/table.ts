@@ -157,7 +157,7 @@ export function isDueTooLate({ due, ttl }: GrantedLease, now: number): boolean {
 export function capDueTimes(sql: Sql, fixed: boolean, now: number): void {
   const start = storedDue(now, fixed)
   sql.run(
-    'UPDATE lease SET due = ? + ttl * 1000 WHERE +due > ? + ttl * 1000 AND +due <= ?',
+    'UPDATE lease SET due = ? + ttl * 1000 WHERE +due > +? + ttl * 1000 AND +due <= +?',
     start,
     start + LEASE_SKEW_MS,
     storedRange(fixed)[1],
