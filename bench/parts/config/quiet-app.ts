@@ -4,12 +4,13 @@ import { DEFAULT_CACHE_LIFETIME_MS } from '../../../src/limits.ts'
 import { Prng } from '../../../test/harness/prng.ts'
 import { atMost, type BenchmarkResult, count } from '../../report.ts'
 import { quantile } from '../../stats.ts'
-import { Deployment, type Read } from './platform/deployment.ts'
+import { replay } from '../year/replay.ts'
+import { DAY_MS, YEAR } from '../year/schedule.ts'
+import { Deployment, QUIET_MS, type Read } from './platform/deployment.ts'
 import { HIBERNATE_MS } from './platform/durable-object.ts'
 import { type Place, ROUND_TRIPS, SITES } from './platform/geography.ts'
 import { ISOLATE_IDLE_MS, type Machine, type Platform } from './platform/platform.ts'
 
-const DAY_MS = 86_400_000
 const MONTH_MS = 730 * 3_600_000
 /** The price of an HTTP request to a Worker, in dollars. */
 const WORKER_REQUEST_PRICE = 0.3e-6
@@ -102,6 +103,10 @@ function measure(subject: Subject, { perMonth, reads }: Traffic, distances: Dist
   const vars = subject === 'binding, not warm' ? NOT_WARM : {}
   return Deployment.run({ roundTrip: ROUND_TRIPS[distances], vars }, async (deployment) => {
     const { platform } = deployment
+    // Two days of another app's writes fill the window of request IDs, which each start may read.
+    await replay(platform, DAY_MS, 3 * DAY_MS, YEAR)
+    await deployment.write()
+    await platform.time.sleep(QUIET_MS)
     const prng = new Prng(1n, 'traffic')
     const serve = frontOf(platform, appOf(deployment, subject))
     const gapMs = MONTH_MS / perMonth

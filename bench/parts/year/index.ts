@@ -6,21 +6,7 @@ import { type BenchmarkResult, number } from '../../report.ts'
 import { FREE_PLAN } from '../config/quiet-app.ts'
 import { drawPanels, type Panel } from './chart.ts'
 import { type Day, judgeDays, judgeLocks, measureDays } from './measure.ts'
-import { DAY_MS, type Plan } from './schedule.ts'
-
-/** The sessions of day 5 expire on day 35, and compaction starts on day 208. */
-const PLAN: Plan = {
-  days: [5, 35, 180, 240, 365],
-  // The app repeats itself after this time, which includes one change of the cached prefix.
-  measuredMs: DAY_MS / 4,
-  comparisons: [
-    [35, 180],
-    [240, 365],
-  ],
-  sessionMs: 30 * DAY_MS,
-  // As a first `quorate deploy` sets it.
-  retention: 1_000_000,
-}
+import { YEAR } from './schedule.ts'
 
 /** The price of storing one byte for a day, in dollars. */
 const STORAGE_PRICE = (0.2 / 1e9) * (24 / 730)
@@ -53,14 +39,14 @@ export async function year(
   { chart }: Options,
   log: (text: string) => void,
 ): Promise<BenchmarkResult> {
-  const days = await measureDays(PLAN, log)
+  const days = await measureDays(YEAR, log)
   const title = "An app's usage per day in its first year, on three members (simulated)"
   if (chart !== null) writeFileSync(chart, drawPanels(title, PANELS, days))
   const head = ['', ...PANELS.map((panel) => panel.title), 'Above the free plan']
   return {
     name: 'year',
     tables: [{ title, head, rows: days.map(rowOf) }],
-    verdicts: [...judgeDays(days, PLAN), await judgeLocks()],
+    verdicts: [...judgeDays(days, YEAR), await judgeLocks()],
     data: days,
     failures: [],
   }

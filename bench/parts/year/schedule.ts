@@ -26,6 +26,20 @@ export interface Plan {
   readonly retention: number
 }
 
+/** The sessions of day 5 expire on day 35, and compaction starts on day 208. */
+export const YEAR: Plan = {
+  days: [5, 35, 180, 240, 365],
+  // The app repeats itself after this time, which includes one change of the cached prefix.
+  measuredMs: DAY_MS / 4,
+  comparisons: [
+    [35, 180],
+    [240, 365],
+  ],
+  sessionMs: 30 * DAY_MS,
+  // As a first `quorate deploy` sets it.
+  retention: 1_000_000,
+}
+
 export interface AppEvent {
   readonly kind: keyof typeof PER_DAY | 'expiry'
   /** In milliseconds of virtual time. */
