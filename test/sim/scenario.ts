@@ -625,7 +625,9 @@ class World {
       node.scheduleAlarm()
     }
     const request = { kind: 'grant', id: '901', ttl: Math.max(...FIXED_TTLS) } as const
-    this.commit(request, 'the grant of a fixed lease')
+    // A slow clock would shorten the lease. The others must correct a deadline from a fast one.
+    const fastest = healthy.reduce((a, b) => (b.clockOffset > a.clockOffset ? b : a))
+    this.commit(request, 'the grant of a fixed lease', [fastest])
     const deadline = loop.now + request.ttl * 1000
     const leased = this.write(WOKEN_KEY, request.id, 'fixed')
     for (let n = 0; n < 2; n++) {
