@@ -16,6 +16,7 @@ if setpriv --pdeathsig KILL true 2>/dev/null; then
 fi
 "$@" </dev/null &
 child=$!
+trap '' PIPE # if the parent is already gone, the next line must not end this script
 echo "{\"event\":\"child\",\"pid\":$child}" >&3
 exec >/dev/null 2>&1 3>&-
 read -r _
