@@ -35,6 +35,9 @@ export const ROLLOUT_RULES_FORMAT = 7
 /** The first cluster format that has fixed leases. */
 export const FIXED_LEASE_FORMAT = 7
 
+/** The first cluster format that has increments. */
+export const INCREMENT_FORMAT = 7
+
 /** The first cluster format in which a large store from an older release builds the live index. */
 export const LIVE_INDEX_FORMAT = 7
 

@@ -160,6 +160,18 @@ export const FIXED = {
     Code.FailedPrecondition,
     'quorate: the rollback would undo a change that is newer than if_unchanged_since: preview it again',
   ],
+  counterOutOfBounds: [
+    Code.FailedPrecondition,
+    'quorate: the increment would take the counter below its min or above its max, so nothing was written',
+  ],
+  counterOverflow: [
+    Code.FailedPrecondition,
+    'quorate: the increment would overflow a signed 64-bit integer, so nothing was written',
+  ],
+  notAnInteger: [
+    Code.FailedPrecondition,
+    'quorate: cannot increment a value that is not a decimal 64-bit integer: delete the key, or use another one',
+  ],
   rolloutRunning: [
     Code.FailedPrecondition,
     'quorate: a rollout is already running under this prefix: wait for it, or abort it',

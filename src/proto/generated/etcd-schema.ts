@@ -77,17 +77,30 @@ export interface Messages {
     readonly deleted: bigint
     readonly prevKvs: readonly Messages['KeyValue'][]
   }
+  IncrementRequest: {
+    readonly key: Uint8Array
+    readonly by: bigint
+    readonly min?: bigint
+    readonly max?: bigint
+    readonly ttl: bigint
+  }
+  IncrementResponse: {
+    readonly header?: Messages['ResponseHeader']
+    readonly value: bigint
+  }
   RequestOp: {
     readonly requestRange?: Messages['RangeRequest']
     readonly requestPut?: Messages['PutRequest']
     readonly requestDeleteRange?: Messages['DeleteRangeRequest']
     readonly requestTxn?: Messages['TxnRequest']
+    readonly quorateIncrement?: Messages['IncrementRequest']
   }
   ResponseOp: {
     readonly responseRange?: Messages['RangeResponse']
     readonly responsePut?: Messages['PutResponse']
     readonly responseDeleteRange?: Messages['DeleteRangeResponse']
     readonly responseTxn?: Messages['TxnResponse']
+    readonly quorateIncrement?: Messages['IncrementResponse']
   }
   Compare: {
     readonly result: number
@@ -793,17 +806,30 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'deleted', number: 2, type: 'int64' },
     { name: 'prev_kvs', number: 3, type: 'KeyValue', repeated: true },
   ],
+  IncrementRequest: [
+    { name: 'key', number: 1, type: 'bytes' },
+    { name: 'by', number: 2, type: 'int64' },
+    { name: 'min', number: 3, type: 'int64', oneof: '_min' },
+    { name: 'max', number: 4, type: 'int64', oneof: '_max' },
+    { name: 'ttl', number: 5, type: 'int64' },
+  ],
+  IncrementResponse: [
+    { name: 'header', number: 1, type: 'ResponseHeader' },
+    { name: 'value', number: 2, type: 'int64' },
+  ],
   RequestOp: [
     { name: 'request_range', number: 1, type: 'RangeRequest', oneof: 'request' },
     { name: 'request_put', number: 2, type: 'PutRequest', oneof: 'request' },
     { name: 'request_delete_range', number: 3, type: 'DeleteRangeRequest', oneof: 'request' },
     { name: 'request_txn', number: 4, type: 'TxnRequest', oneof: 'request' },
+    { name: 'quorate_increment', number: 110, type: 'IncrementRequest', oneof: 'request' },
   ],
   ResponseOp: [
     { name: 'response_range', number: 1, type: 'RangeResponse', oneof: 'response' },
     { name: 'response_put', number: 2, type: 'PutResponse', oneof: 'response' },
     { name: 'response_delete_range', number: 3, type: 'DeleteRangeResponse', oneof: 'response' },
     { name: 'response_txn', number: 4, type: 'TxnResponse', oneof: 'response' },
+    { name: 'quorate_increment', number: 110, type: 'IncrementResponse', oneof: 'response' },
   ],
   Compare: [
     { name: 'result', number: 1, type: 'CompareResult' },

@@ -203,17 +203,43 @@ export const DeleteRangeResponse: Message<DeleteRangeResponse> = {
   prev_kvs: [3, () => KeyValue, 'list'],
 }
 
+export interface IncrementRequest {
+  readonly key: Uint8Array
+  readonly by: bigint
+  readonly min?: bigint
+  readonly max?: bigint
+  readonly ttl: bigint
+}
+export const IncrementRequest: Message<IncrementRequest> = {
+  key: [1, 'bytes'],
+  by: [2, 'int64'],
+  min: [3, 'int64', 'union'],
+  max: [4, 'int64', 'union'],
+  ttl: [5, 'int64'],
+}
+
+export interface IncrementResponse {
+  readonly header?: ResponseHeader
+  readonly value: bigint
+}
+export const IncrementResponse: Message<IncrementResponse> = {
+  header: [1, () => ResponseHeader],
+  value: [2, 'int64'],
+}
+
 export interface RequestOp {
   readonly request_range?: RangeRequest
   readonly request_put?: PutRequest
   readonly request_delete_range?: DeleteRangeRequest
   readonly request_txn?: TxnRequest
+  readonly quorate_increment?: IncrementRequest
 }
 export const RequestOp: Message<RequestOp> = {
   request_range: [1, () => RangeRequest],
   request_put: [2, () => PutRequest],
   request_delete_range: [3, () => DeleteRangeRequest],
   request_txn: [4, () => TxnRequest],
+  quorate_increment: [110, () => IncrementRequest],
 }
 
 export interface ResponseOp {
@@ -221,12 +247,14 @@ export interface ResponseOp {
   readonly response_put?: PutResponse
   readonly response_delete_range?: DeleteRangeResponse
   readonly response_txn?: TxnResponse
+  readonly quorate_increment?: IncrementResponse
 }
 export const ResponseOp: Message<ResponseOp> = {
   response_range: [1, () => RangeResponse],
   response_put: [2, () => PutResponse],
   response_delete_range: [3, () => DeleteRangeResponse],
   response_txn: [4, () => TxnResponse],
+  quorate_increment: [110, () => IncrementResponse],
 }
 
 export interface Compare {
