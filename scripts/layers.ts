@@ -177,6 +177,8 @@ const SHARED = [
   'src/schema/index.ts',
   'src/worker/binding/props.ts',
   'src/worker/http/loopback.ts',
+  'src/worker/routing/proximity.ts',
+  'src/worker/routing/round-trips.ts',
 ]
 
 /**

@@ -110,9 +110,21 @@ export interface PlacementEnv {
   readonly QUORATE_REPLICAS?: string
 }
 
-const DEFAULT_REGIONS = ['wnam', 'weur', 'apac']
-/** The region of a member beyond the end of the list, in a cluster without a jurisdiction. */
-const FALLBACK_REGION = 'wnam'
+/**
+ * The default region of each member, in order. Object names do not depend on regions, so a change
+ * here neither moves nor hides an existing cluster.
+ */
+const DEFAULT_REGIONS: readonly Region[] = [
+  'weur',
+  'enam',
+  'apac',
+  'wnam',
+  'eeur',
+  'oc',
+  'apac-ne',
+  'apac-se',
+  'sam',
+]
 
 export function configuredMembers(env: PlacementEnv): readonly string[] {
   return splitCommaList(env.QUORATE_MEMBERS ?? 'm1,m2,m3')
@@ -130,12 +142,8 @@ export function configuredRegions(
   env: PlacementEnv,
   count = configuredMembers(env).length,
 ): readonly string[] {
-  const inside = JURISDICTIONS.get(configuredJurisdiction(env))
-  const fallback = inside ?? [FALLBACK_REGION]
-  const listed =
-    env.QUORATE_REGIONS === undefined
-      ? (inside ?? DEFAULT_REGIONS)
-      : splitCommaList(env.QUORATE_REGIONS)
+  const fallback = JURISDICTIONS.get(configuredJurisdiction(env)) ?? DEFAULT_REGIONS
+  const listed = splitCommaList(env.QUORATE_REGIONS ?? '')
   return Array.from({ length: count }, (_, i) => listed[i] ?? fallback[i % fallback.length] ?? '')
 }
 

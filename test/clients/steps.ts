@@ -168,7 +168,7 @@ const QUIET_MS = 300
 /** Patterns for server-specific output, and their placeholders. */
 const PLACEHOLDERS: readonly (readonly [RegExp, string])[] = [
   [/^ETCD_INITIAL_CLUSTER=.*$/gm, 'ETCD_INITIAL_CLUSTER'],
-  [/https?:\/\/(127\.0\.0\.1:\d+|m1\.wnam:2380)/g, 'URL'],
+  [/https?:\/\/(127\.0\.0\.1:\d+|m1\.weur:2380)/g, 'URL'],
   [/\b(default|m1)\b/g, 'NAME'],
   [/"(cluster_id|member_id|raft_term|ID|leader|raftIndex|raftTerm|raftAppliedIndex)":\d+/g, '$1'],
   [/"(ID|id|Leader|RaftIndex|RaftAppliedIndex|DBSize\w*)" ?: ?[\da-f]+/g, '$1'],

@@ -36,9 +36,9 @@ test('a member is as far away as the region that hosts it', () => {
 })
 
 test('members without a configured region stay within the jurisdiction', () => {
-  expect(configuredRegions({}, 4)).toEqual(['wnam', 'weur', 'apac', 'wnam'])
+  expect(configuredRegions({}, 5)).toEqual(['weur', 'enam', 'apac', 'wnam', 'eeur'])
   expect(configuredRegions({ QUORATE_JURISDICTION: 'eu' })).toEqual(['weur', 'eeur', 'weur'])
-  expect(configuredRegions({ QUORATE_JURISDICTION: 'none' })).toEqual(['wnam', 'weur', 'apac'])
+  expect(configuredRegions({ QUORATE_JURISDICTION: 'none' })).toEqual(['weur', 'enam', 'apac'])
 })
 
 test("an object's jurisdiction cannot be forged by a cluster or member name", () => {

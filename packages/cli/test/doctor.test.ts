@@ -59,8 +59,8 @@ test.each([
   ],
   [
     `${SIGNAL}${MEMBERS}${MIGRATION}[vars]\nQUORATE_MEMBERS = "a,b,c,d,e"\n`,
-    'warning',
-    '3 of 5 voters are in wnam',
+    'passed',
+    'configured correctly',
   ],
   [
     `${SIGNAL}${MEMBERS}${MIGRATION}[vars]\nQUORATE_MEMBERS = "a"\nQUORATE_REGIONS = "sam"\n`,

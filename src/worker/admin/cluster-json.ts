@@ -56,7 +56,7 @@ export function specFromJSON(body: Uint8Array): ClusterSpec {
   }
 }
 
-/** Parses `?members=m1,m2,m3&regions=wnam,weur,apac`, for requests whose body is a file. */
+/** Parses `?members=m1,m2,m3&regions=weur,enam,apac`, for requests whose body is a file. */
 export function specFromQuery(query: URLSearchParams): ClusterSpec {
   const list = (field: string): readonly string[] | null =>
     parseNames(field, query.get(field)?.split(',') ?? null)

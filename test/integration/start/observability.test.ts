@@ -31,14 +31,14 @@ function logLines(started: StartedProcess): Line[] {
  */
 function writeRttFile(dir: string): string {
   const path = join(dir, 'rtt.json')
-  const regions = ['wnam', 'weur', 'apac', 'enam', 'eeur']
+  const regions = ['weur', 'enam', 'apac', 'wnam', 'eeur']
   const rtt = Object.fromEntries(
     regions.map((from, i) => [
       from,
       Object.fromEntries(regions.slice(i + 1).map((to) => [to, FAR_MS])),
     ]),
   )
-  writeFileSync(path, JSON.stringify({ caller: 'weur', rtt }))
+  writeFileSync(path, JSON.stringify({ caller: 'enam', rtt }))
   return path
 }
 

@@ -7,8 +7,8 @@ import { start, temporaryDir, waitFor, waitForUrl } from '../../harness/processe
 test('with emulated latency, the nearest member serves a serializable read, and a write goes to the leader', async () => {
   const dir = temporaryDir(onTestFinished)
   const rtt = join(dir, 'rtt.json')
-  const distances = { wnam: { weur: 100, apac: 160 }, weur: { apac: 200 } }
-  writeFileSync(rtt, JSON.stringify({ caller: 'weur', rtt: distances }))
+  const distances = { weur: { enam: 100, apac: 160 }, enam: { apac: 200 } }
+  writeFileSync(rtt, JSON.stringify({ caller: 'enam', rtt: distances }))
   const args = ['--port', '0', '--data-dir', join(dir, 'data'), '--rtt', rtt]
   const started = start(args, { direct: true })
   const url = await waitForUrl(started)
@@ -26,7 +26,7 @@ test('with emulated latency, the nearest member serves a serializable read, and 
   const key = b64('far')
   await call('/v3/kv/put', { key, value: key })
   const put = await call('/v3/kv/put', { key, value: key })
-  // From weur to the leader in wnam, and back.
+  // From enam to the leader in weur, and back.
   expect(put.ms).toBeGreaterThanOrEqual(100)
   const { json } = await call('/v3/kv/range', { key, serializable: true })
   const { json: status } = await call('/members/m2/v3/maintenance/status', {})

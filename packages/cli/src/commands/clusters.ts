@@ -29,7 +29,7 @@ export function initialMembersOptions(command: Command): Command {
   return command
     .option(
       '--regions <regions>',
-      'comma-separated member regions, such as wnam,weur,apac',
+      'comma-separated member regions, such as weur,enam,apac',
       splitList,
     )
     .option('--members <names>', 'comma-separated member names, such as m1,m2,m3', splitList)

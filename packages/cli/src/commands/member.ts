@@ -194,7 +194,7 @@ function update(member: Command): void {
       const response = await (await connect(command)).call(MemberUpdate, request)
       printChange(command, MemberUpdate.response, response, `Member ${paddedId(ID)} updated in`)
     })
-  example(command, 'quorate member update 8e9e05c52164694d --peer-urls http://m1.wnam:2380')
+  example(command, 'quorate member update 8e9e05c52164694d --peer-urls http://m1.weur:2380')
 }
 
 function byId(

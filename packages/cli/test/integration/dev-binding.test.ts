@@ -115,7 +115,7 @@ test("an app reads seeded data through its environment's binding, also after los
     renameSync(`${file}.tmp`, file)
     await expect.poll(schema, { timeout: 120_000 }).toContain(name)
   }
-  expect((await node([CLI, 'fault', 'kill', 'wnam'], project)).stdout).toMatch(/m1 +wnam +killed/)
+  expect((await node([CLI, 'fault', 'kill', 'weur'], project)).stdout).toMatch(/m1 +weur +killed/)
   await expect.poll(read, { timeout: 120_000 }).toBe('hello denied')
 
   const second = [CLI, 'dev', '--port', '0', '--data-dir', 'second', '-e', 'staging']

@@ -239,13 +239,13 @@ const ROWS: Readonly<Record<string, () => Promise<void>>> = {
     onTestFinished(proxy.close)
     const { checks } = await json(`verify ${proxy.url} --only placement,round-trips`)
     expect(tested).toEqual([
-      { name: 'm1', region: 'wnam' },
-      { name: 'm2', region: 'weur' },
+      { name: 'm1', region: 'weur' },
+      { name: 'm2', region: 'enam' },
       { name: 'm3', region: 'apac' },
       { name: 'replica-oc', region: 'oc', learner: true },
     ])
     const [placement, roundTrips] = checks
-    expect(placement.summary).toContain('m1 in wnam, m2 in weur, m3 in apac, replica-oc in oc')
+    expect(placement.summary).toContain('m1 in weur, m2 in enam, m3 in apac, replica-oc in oc')
     expect(roundTrips.figures.members.map(({ name }: { name: string }) => name)).toEqual(MEMBERS)
   },
   async recover() {

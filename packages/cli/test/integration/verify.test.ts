@@ -82,7 +82,7 @@ test('every check passes in strict mode, and the other clusters are unchanged', 
   const { out, err, code } = await quorate(args)
   const others = [...names.slice(1), 'cleanup'].map((name) => new RegExp(`^passed ${name}`))
   // A local member has no data center.
-  const placement = /^unknown placement: m1 in wnam, m2 in weur, m3 in apac, replica-oc in oc/
+  const placement = /^unknown placement: m1 in weur, m2 in enam, m3 in apac, replica-oc in oc/
   expect(linesOf(JSON.parse(out)), out).toEqual(matching(placement, ...others))
   expect([code, err]).toEqual([0, expect.stringContaining('[13/13] Checking bill')])
   await expect.poll(state, { timeout: 30_000 }).toEqual(before)
@@ -230,8 +230,8 @@ describe.concurrent('while all alarms are late', () => {
     expect(await runChecks('placement', inColos('SJC', 'AMS', 'AMS', 'SYD'))).toEqual(
       matching(/^failed placement: .*an outage of AMS/),
     )
-    expect(await runChecks('placement', inColos('SJC', 'AMS', 'SIN', 'SIN'))).toEqual([
-      'passed placement: m1 in wnam (SJC), m2 in weur (AMS), m3 in apac (SIN), replica-oc in oc (SIN)',
+    expect(await runChecks('placement', inColos('AMS', 'IAD', 'SIN', 'SIN'))).toEqual([
+      'passed placement: m1 in weur (AMS), m2 in enam (IAD), m3 in apac (SIN), replica-oc in oc (SIN)',
     ])
   })
 })

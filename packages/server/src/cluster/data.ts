@@ -3,6 +3,7 @@
  */
 import { renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { configuredRegions } from '../../../../src/cluster/regions.ts'
 import { replicaName, replicaRegionsProblem } from '../../../../src/cluster/replicas.ts'
 import {
   DataDirError,
@@ -16,13 +17,7 @@ import {
   STORES,
   writeBootstrapFile,
 } from '../runtime/data-dir.ts'
-import {
-  DEFAULT_MEMBERS,
-  DEFAULT_REGIONS,
-  MAX_MEMBERS,
-  OptionError,
-  type Options,
-} from './options.ts'
+import { DEFAULT_MEMBERS, MAX_MEMBERS, OptionError, type Options } from './options.ts'
 
 /**
  * The supported data directory formats. FORMAT has one store for all members, and SEPARATE_FORMAT
@@ -66,8 +61,7 @@ export async function openDataDir(
   if (existing) checkUnchanged(path, existing, { members, regions, replicas, separate })
   const record = existing ?? {
     initialMembers: createInitialMembers(
-      members ?? regions?.length ?? DEFAULT_MEMBERS,
-      regions ?? DEFAULT_REGIONS,
+      regions ?? configuredRegions({}, members ?? DEFAULT_MEMBERS),
     ),
     replicas: replicas ?? [],
     separate: separate ?? false,
@@ -112,11 +106,8 @@ function recordOf({ initialMembers, replicas, separate }: ClusterLayout): object
   return { format, initialMembers, ...(replicas.length > 0 && { replicas }) }
 }
 
-function createInitialMembers(count: number, regions: readonly string[]): InitialMember[] {
-  return Array.from({ length: count }, (_, i) => ({
-    name: `m${i + 1}`,
-    region: regions[i] ?? 'wnam',
-  }))
+function createInitialMembers(regions: readonly string[]): InitialMember[] {
+  return regions.map((region, i) => ({ name: `m${i + 1}`, region }))
 }
 
 function checkUnchanged(

@@ -3,7 +3,7 @@
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
+import { configuredRegions, isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
 import { replicaRegionsProblem, splitReplicaRegions } from '../../../../src/cluster/replicas.ts'
 import {
   MEMORY_BUDGET_BYTES,
@@ -69,18 +69,6 @@ const DEFAULT_PORT = 2379
 const DEFAULT_SERVICE = 'quorate'
 export const DEFAULT_MEMBERS = 3
 export const MAX_MEMBERS = 9
-/** The default regions of the members. The first ones are the farthest apart. */
-export const DEFAULT_REGIONS = [
-  'wnam',
-  'weur',
-  'apac',
-  'enam',
-  'eeur',
-  'oc',
-  'apac-ne',
-  'apac-se',
-  'sam',
-] as const
 /**
  * The highest allowed cluster port. It leaves room for the member ports, which start at the cluster
  * port plus 2.
@@ -98,7 +86,7 @@ Cluster:
   --data-dir DIR                 Data directory (default: .quorate, or for quorate dev in a
                                  Wrangler project, .wrangler/state/quorate) [DATA_DIR]
   --members N                    Number of members, 1 to ${MAX_MEMBERS} (default: ${DEFAULT_MEMBERS}) [MEMBERS]
-  --regions A,B,...              Region of each member (default: wnam,weur,apac,...) [REGIONS]
+  --regions A,B,...              Region of each member (default: ${configuredRegions({})},...) [REGIONS]
                                  Valid: ${REGIONS.join(' ')}
   --replicas A,B,...             Regions that get a read replica (default: none)
                                  [QUORATE_REPLICAS]
@@ -148,7 +136,7 @@ TLS:
 
 Testing and debugging:
   --rtt FILE                     Emulate round-trip times in milliseconds, from a file such as
-                                 {"caller":"weur","rtt":{"wnam":{"weur":140}}}, or pass
+                                 {"caller":"weur","rtt":{"enam":{"weur":140}}}, or pass
                                  world:<client region> for those of Cloudflare's network [RTT]
   --separate                     Run each member in its own process, listed in DIR/members.json.
                                  In the terminal, type "k m2" to kill a member, "p m2" to pause

@@ -3,31 +3,10 @@
  */
 import { readFileSync } from 'node:fs'
 import { hostRegion } from '../../../../src/cluster/regions.ts'
-import { distance, regionPoint } from '../../../../src/worker/routing/proximity.ts'
+import { regionPoint } from '../../../../src/worker/routing/proximity.ts'
+import { roundTrip } from '../../../../src/worker/routing/round-trips.ts'
 import type { Distances } from './distances.ts'
 
-/**
- * The median round trips between Durable Objects on Cloudflare, in milliseconds. Another project
- * measured them in October 2026, over 1,000 groups of objects:
- * https://github.com/Agentifiers/graftyard/blob/acc3cd9/tests/m0/results/b0-12.json
- */
-const MEASURED_MS: Distances['rtt'] = {
-  weur: { weur: 13, enam: 100, apac: 240 },
-  enam: { enam: 19, apac: 198 },
-  apac: { apac: 53 },
-}
-/** Regions that were not measured, and the measured region whose routes they share. */
-const NEIGHBORS: Readonly<Record<string, string>> = {
-  eeur: 'weur',
-  'apac-ne': 'apac',
-  'apac-se': 'apac',
-}
-/** The round trip within any other region: the median of the three above. */
-const WITHIN_REGION_MS = 19
-/** For the other pairs: the round-trip time per kilometer of great-circle distance. */
-const MS_PER_KM = 0.0135
-/** Processing time at both ends of a round trip. */
-const ENDPOINT_OVERHEAD_MS = 4
 const MAX_RTT_MS = 10_000
 
 export class DistancesError extends Error {}
@@ -51,21 +30,13 @@ export function readDistances(text: string, regions: readonly string[]): Distanc
 function worldDistances(caller: string, regions: readonly string[]): Distances {
   if (regionPoint(caller) === null) throw new DistancesError(`world:${caller}: unknown region`)
   const all = [...new Set([caller, ...regions])]
+  const unknown = regions.find((region) => regionPoint(region) === null)
+  if (unknown !== undefined) throw new DistancesError(`unknown region ${unknown}`)
   const rowOf = (from: string) =>
     Object.fromEntries(
       all.map((to) => [to, roundTrip(from === caller ? from : hostRegion(from), hostRegion(to))]),
     )
   return { caller, rtt: Object.fromEntries(all.map((from) => [from, rowOf(from)])) }
-}
-
-function roundTrip(from: string, to: string): number {
-  const point = regionPoint(from)
-  if (point === null) throw new DistancesError(`unknown region ${from}`)
-  const [a, b] = [NEIGHBORS[from] ?? from, NEIGHBORS[to] ?? to]
-  const measured = MEASURED_MS[a]?.[b] ?? MEASURED_MS[b]?.[a]
-  if (measured !== undefined && (a !== b || from === to)) return measured
-  const estimate = Math.round(distance(point, to) * MS_PER_KM + ENDPOINT_OVERHEAD_MS)
-  return Math.max(estimate, measured ?? WITHIN_REGION_MS)
 }
 
 function validateDistances(json: unknown, from: string, regions: readonly string[]): Distances {

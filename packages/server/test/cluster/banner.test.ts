@@ -1,13 +1,14 @@
 /** The start banner. test/integration/start/banner.test.ts runs the commands that it prints. */
 import { expect, test } from 'vitest'
+import { configuredRegions } from '../../../../src/cluster/regions.ts'
 import { banner } from '../../src/cluster/banner.ts'
-import { DEFAULT_REGIONS, MAX_MEMBERS, parseOptions } from '../../src/cluster/options.ts'
+import { MAX_MEMBERS, parseOptions } from '../../src/cluster/options.ts'
 
 function bannerFor(flags: string, authRequired = false, dir = '.quorate'): string {
   const options = parseOptions(flags.split(' ').filter(Boolean), {})
   if (options === 'help') throw new Error('expected options')
   const { port, tls, members: count = 3, separate = false } = options
-  const members = DEFAULT_REGIONS.map((region, i) => ({
+  const members = configuredRegions({}, MAX_MEMBERS).map((region, i) => ({
     name: `m${i + 1}`,
     region,
     port: port + 2 + i,
