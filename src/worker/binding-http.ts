@@ -27,17 +27,16 @@ const CALL_HEADERS = [
 
 let router: Router | undefined
 
-/** Serves a request. `near` is the caller's location, like `request.cf`. Never rejects. */
+/** Serves a request. Never rejects. */
 export async function fetchViaBinding(
   binding: BindingContext<EdgeEnv>,
   request: Request,
-  near: object | undefined = request.cf,
 ): Promise<Response> {
   const trace = new Trace(request.headers.get('traceparent'))
   try {
     router ??= new Router({})
     const response = await router.route({
-      ...requestScope(binding, near, trace),
+      ...requestScope(binding, request.cf, trace),
       signal: request.signal,
       request,
       headers: callHeaders(request.headers),

@@ -264,6 +264,7 @@ export class Fake {
       MEMBERS: namespace as unknown as RoutingScope['env']['MEMBERS'],
       QUORATE_MEMBERS: 'm1,m2,m3',
       QUORATE_REGIONS: REGIONS.join(),
+      QUORATE_TRACE_URL: '',
     }
     this.caller = { env, waitUntil: () => {}, cf: undefined, autoCreate: false, ...caller }
   }

@@ -11,7 +11,7 @@ import edge, {
 import { textOf } from '../../../src/base/bytes.ts'
 import { VersionWriter } from '../../../src/mvcc/state/writer.ts'
 import { createQuorate, type EmbeddedBinding } from '../../../src/worker/embedded.ts'
-import { regionPoint } from '../../../src/worker/routing/proximity.ts'
+import { emulatedTraceUrl } from '../../../src/worker/routing/own-location.ts'
 import { BareObject } from '../../targets/bare.worker.ts'
 import {
   APP_PATH,
@@ -147,8 +147,7 @@ class App {
   }
 
   #connect(binding = this.#binding()) {
-    const [latitude, longitude] = regionPoint(this.#region)?.map(String) ?? []
-    return connect(binding, { near: { latitude, longitude } })
+    return connect(binding)
   }
 
   #connectTo(member: string) {
@@ -158,7 +157,8 @@ class App {
   }
 
   #binding(): EmbeddedBinding {
-    return createQuorate({ ...this.#env, MEMBERS: this.#members }).binding
+    const QUORATE_TRACE_URL = emulatedTraceUrl(this.#region)
+    return createQuorate({ ...this.#env, MEMBERS: this.#members, QUORATE_TRACE_URL }).binding
   }
 
   /** The copy's age is observed at the binding, so that it does not depend on the cache's claims. */

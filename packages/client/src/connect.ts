@@ -68,10 +68,7 @@ export interface ConnectOptions extends Credentials, Platform {
 
 /** Options for `connect` with a binding. The binding determines the cluster and the identity. */
 export interface BindingOptions extends Pick<ConnectOptions, 'prefix' | 'timeout' | 'heartbeat'> {
-  /**
-   * Pass `request.cf` to try the member nearest to the request first. By default, calls go to the
-   * leader first.
-   */
+  /** Calls the member nearest to this location, instead of the one nearest to the Worker. */
   readonly near?: RequestLocation | undefined
 }
 

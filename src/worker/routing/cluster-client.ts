@@ -46,8 +46,8 @@ import {
   refreshMembers,
   sendToMember,
 } from './member-call.ts'
-import { needsOwnLocation, withOwnLocation } from './own-location.ts'
-import { callerPoint } from './proximity.ts'
+import { locate, pointOf } from './own-location.ts'
+import type { Point } from './proximity.ts'
 import { SettlePoll } from './settle-poll.ts'
 
 const { Method } = quorate.member
@@ -61,9 +61,10 @@ export function clusterClient(target: Target, caller: RoutingScope): MemberClien
       const { method, requestId, clientAssignedId, token, authRequired } = fields
       const trace = caller.trace?.idForCall(clientAssignedId ? undefined : requestId)
       if (trace) call.trace = trace
-      const located = needsOwnLocation(call, caller) ? await withOwnLocation(caller) : caller
+      const locating = target.member === null && locate(caller)
+      if (locating) await locating
       const send = (): Promise<CallResponse> =>
-        new ClusterCall(call, target, located, {
+        new ClusterCall(call, target, caller, {
           verified,
           firstSentAt,
           timeoutMs,
@@ -193,7 +194,7 @@ class ClusterCall {
       return { response: {} }
     }
     const version = knownVersion(location.key)
-    const point = callerPoint(caller.cf)
+    const point = pointOf(caller)
     const order = this.#continues
       ? continuationOrder(
           call.method ?? Method.METHOD_UNSPECIFIED,
@@ -249,7 +250,7 @@ function continuationOrder(
   last: MemberAddress | undefined,
   addresses: readonly MemberAddress[],
   key: string,
-  point: ReturnType<typeof callerPoint>,
+  point: Point | null,
 ): readonly MemberAddress[] {
   const first = last === undefined ? [] : [last]
   if (method === Method.SNAPSHOT) return first

@@ -35,7 +35,7 @@ import {
   rankMembers,
   sendToMember,
 } from './member-call.ts'
-import { callerPoint } from './proximity.ts'
+import { pointOf } from './own-location.ts'
 
 const { Method } = quorate.member
 const TIMEOUT: CallResponse = errorFields('timeout')
@@ -115,7 +115,7 @@ async function findWithoutQuorum(
   }
   const { key } = defaultCluster
   const members = likelyMembers(defaultCluster, caller)
-  const order = rankMembers(members, key, callerPoint(caller.cf), 'local')
+  const order = rankMembers(members, key, pointOf(caller), 'local')
   const timing = { startedAt: Date.now(), delayMs: HEDGE_AFTER_MS, deadline }
   const limits = { ...timing, caller, clusterKey: key, budgetKey: key }
   const found =
@@ -161,7 +161,7 @@ export async function admissionError(
   const [nearest] = rankMembers(
     eligibleMembers(currentMembers(location), null, false),
     location.key,
-    callerPoint(caller.cf),
+    pointOf(caller),
     laneOf(call),
   )
   const { response } = await callWithFailover(
@@ -197,7 +197,7 @@ async function decoyResponse(
       : rankMembers(
           eligibleMembers(currentMembers(defaultCluster), null, false),
           defaultCluster.key,
-          callerPoint(caller.cf),
+          pointOf(caller),
           laneOf(call),
         )
   const response =

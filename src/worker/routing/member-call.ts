@@ -29,7 +29,7 @@ import {
   rememberDefaultGeneration,
 } from './cluster-locations.ts'
 import { knownMembers, knownVersion, learnMembers, type MemberAddress } from './member-addresses.ts'
-import { type callerPoint, distance } from './proximity.ts'
+import { distance, type Point } from './proximity.ts'
 import { remember } from './remember.ts'
 import { refillRetries } from './retry-budget.ts'
 
@@ -67,7 +67,7 @@ const breaker = new CircuitBreaker()
 export function rankMembers(
   addresses: readonly MemberAddress[],
   key: string | null,
-  point: ReturnType<typeof callerPoint>,
+  point: Point | null,
   lane: Lane | null = null,
 ): readonly MemberAddress[] {
   const leader = key === null ? undefined : leaders.get(key)

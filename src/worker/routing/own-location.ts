@@ -1,17 +1,18 @@
 /**
- * Finds the region that this isolate runs in. A client at module scope has no `request.cf` to pass
- * over a binding, but its caches must still read from the nearest member. A binding runs in the
+ * Finds the region that this isolate runs in, for calls without `request.cf`. A binding runs in the
  * caller's data center, so the edge looks up its own, as members do (durable/locator.ts).
  */
 import type { Region } from '../../cluster/regions.ts'
 import { fetchColo, traceUrl } from '../../durable/locator.ts'
-import type { Call } from '../transport/call-batcher.ts'
-import { isRefresh, isServedLocally } from '../transport/lanes.ts'
+import { COLO_TIMEOUT_MS } from '../../limits.ts'
+import { pause } from '../transport/pause.ts'
 import type { RoutingScope } from './caller.ts'
-import { callerPoint, regionPoint } from './proximity.ts'
+import { callerPoint, type Point, regionPoint } from './proximity.ts'
 
-/** How long a read waits for the lookup, in milliseconds. The data center itself serves it. */
-const LOOKUP_TIMEOUT_MS = 250
+/** How long calls wait for the first lookup, in milliseconds. The data center itself serves it. */
+const LOOKUP_WAIT_MS = 250
+/** How often a call checks a lookup that another call started, in milliseconds. */
+const LOOKUP_POLL_MS = 10
 /** The time between failed lookups, in milliseconds. */
 const LOOKUP_RETRY_MS = 60_000
 
@@ -38,30 +39,62 @@ const COLOS: Readonly<Record<Region, string>> = {
   me: 'AMM BAH BEY BGW BSR DMM DOH DXB EBL EVN GYD HFA ISU JED KWI LLK MCT NJF RUH TLV XNH ZDM',
 }
 
-/** The result of the last lookup: a location in the shape of `request.cf`, if there is one. */
-let last: { readonly url: string; readonly cf?: object; readonly until: number } | undefined
-
-/** Reports whether `call` fills a cache from a single member, for a caller without a location. */
-export function needsOwnLocation(call: Call, { cf }: RoutingScope): boolean {
-  return isRefresh(call) && isServedLocally(call) && callerPoint(cf) === null
+/** What this isolate knows about its location. Times are in milliseconds since the epoch. */
+interface OwnLocation {
+  point: Point | null
+  /** When calls stop waiting for the lookup. */
+  waitEndsAt: number
+  nextLookupAt: number
 }
 
-/** Returns `caller` with this isolate's location, or with none if it is unknown. Never rejects. */
-export async function withOwnLocation(caller: RoutingScope): Promise<RoutingScope> {
+/** Keyed by trace URL. A deployment has only one, but an emulation has one per region. */
+const locations = new Map<string, OwnLocation>()
+
+/** Returns the caller's location, or else this isolate's, or null if neither is known. */
+export function pointOf({ cf, env }: RoutingScope): Point | null {
+  return callerPoint(cf) ?? locations.get(traceUrl(env))?.point ?? null
+}
+
+/**
+ * Looks up this isolate's location if `pointOf` needs it. Returns a promise, which never rejects,
+ * if the call should wait. Calls share one lookup, because the free plan allows a request only 50
+ * fetches. A slow lookup continues in the background, and no call waits for a retry.
+ */
+export function locate(caller: RoutingScope): Promise<void> | null {
   const url = traceUrl(caller.env)
-  if (url === '') return caller
-  // Concurrent requests each make a lookup, because one must not await the promise of another.
-  if (last?.url !== url || Date.now() >= last.until) {
-    caller.subrequests?.add()
-    const colo = await fetchColo(url, LOOKUP_TIMEOUT_MS).catch(() => null)
-    if (colo !== null) last = { url, ...locationOf(colo), until: Number.POSITIVE_INFINITY }
-    else if (last?.url !== url || !last.cf) last = { url, until: Date.now() + LOOKUP_RETRY_MS }
+  if (url === '' || pointOf(caller) !== null) return null
+  const now = Date.now()
+  const own = locations.get(url) ?? {
+    point: null,
+    waitEndsAt: now + LOOKUP_WAIT_MS,
+    nextLookupAt: 0,
   }
-  return { ...caller, cf: last.cf }
+  locations.set(url, own)
+  const started = now >= own.nextLookupAt ? lookUp(own, url, caller) : null
+  if (started) caller.waitUntil(started)
+  return now < own.waitEndsAt ? waitForLookup(own, started) : null
 }
 
-function locationOf(colo: string): { readonly cf?: object } {
+async function lookUp(own: OwnLocation, url: string, caller: RoutingScope): Promise<void> {
+  own.nextLookupAt = Date.now() + LOOKUP_RETRY_MS
+  caller.subrequests?.add()
+  const colo = await fetchColo(url, COLO_TIMEOUT_MS).catch(() => null)
+  own.waitEndsAt = 0
+  if (colo === null) return
   const [region = ''] = Object.entries(COLOS).find(([, colos]) => colos.includes(colo)) ?? []
-  const point = regionPoint(region)
-  return point === null ? {} : { cf: { latitude: String(point[0]), longitude: String(point[1]) } }
+  own.point = regionPoint(region)
+  own.nextLookupAt = Number.POSITIVE_INFINITY
+}
+
+/** Other calls poll, because a promise never settles if the request that owns it is canceled. */
+async function waitForLookup(own: OwnLocation, started: Promise<void> | null): Promise<void> {
+  while (Date.now() < own.waitEndsAt) {
+    const poll = pause(LOOKUP_POLL_MS)
+    await (started ? Promise.race([started, poll]) : poll)
+  }
+}
+
+/** Returns a `QUORATE_TRACE_URL` that places a local edge in `region`, if that region exists. */
+export function emulatedTraceUrl(region: string): string {
+  return Object.hasOwn(COLOS, region) ? `data:,colo=${COLOS[region as Region].slice(0, 3)}` : ''
 }

@@ -5,7 +5,7 @@
 
 import { hostRegion, type Region } from '../../cluster/regions.ts'
 
-type Point = readonly [latitude: number, longitude: number]
+export type Point = readonly [latitude: number, longitude: number]
 
 /** The approximate center of each region. */
 const REGIONS: Readonly<Record<string, Point>> = {

@@ -16,7 +16,8 @@ import type { ClusterLocation } from './cluster-locations.ts'
 import { backoffMs } from './failover.ts'
 import type { MemberAddress } from './member-addresses.ts'
 import { currentMembers, sendToMember } from './member-call.ts'
-import { callerPoint, distance } from './proximity.ts'
+import { pointOf } from './own-location.ts'
+import { distance } from './proximity.ts'
 
 const { Method, SettleGoal, SettleStatus } = quorate.member
 type SettleStatus = quorate.member.SettleStatus
@@ -118,7 +119,7 @@ export class SettlePoll {
 
   /** Starts with the farthest member, so that only nearby ones have to wait for a connection. */
   #pollAll(addresses: readonly MemberAddress[]): void {
-    const point = callerPoint(this.#caller.cf)
+    const point = pointOf(this.#caller)
     const order =
       point === null
         ? addresses

@@ -24,7 +24,7 @@ import { failOver, type RetryPolicy } from './failover.ts'
 import { verifiedAt } from './hidden-clusters.ts'
 import { decisiveMembers, type MemberAddress } from './member-addresses.ts'
 import { markDown, rankMembers } from './member-call.ts'
-import { callerPoint } from './proximity.ts'
+import { locate, pointOf } from './own-location.ts'
 
 const RETRIES: RetryPolicy = { maxAttempts: 2, pauseMs: () => 50 }
 
@@ -54,12 +54,13 @@ export async function openMemberWatch(
     const response = await clusterClient(target, caller).call(identified)
     if (response.code) throw errorFromResponse(response)
   }
+  if (target.member === null) await locate(caller)
   const deadline = Date.now() + WATCH_OPEN_MS
   const lookup = { cluster: target.cluster, call: admission, caller, deadline }
   const outcome = await withCluster(directoryFor(lookup), lookup, async (location) => {
     const addresses = await resolveMembers(location, target.member, caller, true)
     if (addresses.length === 0) return { error: Errors.memberNotFound().fields }
-    const ranked = rankMembers(addresses, location.key, callerPoint(caller.cf))
+    const ranked = rankMembers(addresses, location.key, pointOf(caller))
     const opened = await openWithFailover(location, ranked, deadline, caller, call)
     if (!(opened instanceof EtcdError)) return { value: opened }
     return { error: opened.fields, notCreated: opened.reason === 'uninitialized' }

@@ -1,25 +1,39 @@
-/** Which member fills a cache if the caller has no location. */
-import { expect, test, vi } from 'vitest'
+/** Which member serves a call if the caller has no location. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { b64 } from '../../harness/encoding.ts'
 import { Deployment, uniqueName } from '../deployment.ts'
 
 const READ = { key: b64('k'), range_end: b64('l'), serializable: true }
 const FILL = { ...READ, quorate_cache: {} }
 
+/** Stops the clock, and returns a function that advances it. Timers still run. */
+function stopClock(): (ms: number) => void {
+  let time = Date.now()
+  const now = vi.spyOn(Date, 'now').mockImplementation(() => time)
+  onTestFinished(() => now.mockRestore())
+  return (ms) => {
+    time += ms
+  }
+}
+
 /** Returns a deployment in which the lookup of the data center calls `trace`. */
 async function deployment(trace: () => Promise<Response>) {
+  const advance = stopClock()
   const lookup = vi.fn(trace)
   vi.stubGlobal('fetch', lookup)
   const env = { QUORATE_REGIONS: 'wnam,weur,apac', QUORATE_TRACE_URL: `http://${uniqueName()}/` }
   const d = new Deployment(env)
+  d.cf = { continent: 'NA' }
   await d.ok('/v3/kv/put', { key: b64('k') })
+  d.cf = undefined
   /** Returns the members that a range calls. */
   const membersFor = async (request: object): Promise<string[]> => {
     d.sent.length = 0
     await d.ok('/v3/kv/range', request)
     return d.sent.map(({ object }) => object.slice(-2))
   }
-  return { d, lookup, membersFor }
+  return { d, lookup, membersFor, advance }
 }
 
 test.each([
@@ -31,24 +45,46 @@ test.each([
   ['ZZZ', 'm1'],
 ])('an isolate in %s looks up its location once, and calls only %s', async (colo, member) => {
   const { lookup, membersFor } = await deployment(async () => new Response(`colo=${colo}\n`))
-  expect([await membersFor(FILL), await membersFor(FILL)]).toEqual([[member], [member]])
+  expect([await membersFor(READ), await membersFor(FILL)]).toEqual([[member], [member]])
   expect(lookup).toHaveBeenCalledOnce()
 })
 
-test('other reads make no lookup', async () => {
-  const { lookup, membersFor } = await deployment(async () => new Response('colo=SIN\n'))
-  for (const request of [READ, { ...FILL, serializable: false }])
-    expect(await membersFor(request)).toEqual(['m1'])
+test('a call that has a location or names a member makes no lookup', async () => {
+  const { d, lookup } = await deployment(async () => new Response('colo=SIN\n'))
+  await d.ok('/members/m2/v3/kv/range', READ)
   expect(lookup).not.toHaveBeenCalled()
 })
 
-test('a failed lookup does not fail the read, and is retried after a minute', async () => {
-  const { lookup, membersFor } = await deployment(() => Promise.reject(new Error('timed out')))
-  expect(await membersFor(FILL)).toEqual(['m1'])
-  lookup.mockResolvedValue(new Response('colo=SIN\n'))
-  expect(await membersFor(FILL)).toEqual(['m1'])
-  const now = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 60_000)
-  expect(await membersFor(FILL).finally(() => now.mockRestore())).toEqual(['m3'])
+test('concurrent first calls wait for one lookup', async () => {
+  const { d, lookup } = await deployment(() => sleep(30, new Response('colo=SIN\n')))
+  d.sent.length = 0
+  await Promise.all(Array.from({ length: 60 }, () => d.ok('/v3/kv/range', FILL)))
+  expect(new Set(d.sent.map(({ object }) => object.slice(-2)))).toEqual(new Set(['m3']))
+  expect(lookup).toHaveBeenCalledOnce()
+})
+
+test('calls stop waiting for a stalled lookup, and use its result once it arrives', async () => {
+  const trace = Promise.withResolvers<Response>()
+  const { lookup, membersFor, advance } = await deployment(() => trace.promise)
+  const first = membersFor(READ)
+  await expect.poll(() => lookup).toHaveBeenCalled()
+  advance(250)
+  expect([await first, await membersFor(READ)]).toEqual([['m1'], ['m1']])
+  trace.resolve(new Response('colo=SIN\n'))
+  await expect.poll(() => membersFor(READ)).toEqual(['m3'])
+  expect(lookup).toHaveBeenCalledOnce()
+})
+
+test('a failed lookup is retried after a minute, and no call waits for the retry', async () => {
+  const { lookup, membersFor, advance } = await deployment(() => Promise.reject(new Error('down')))
+  expect([await membersFor(READ), await membersFor(READ)]).toEqual([['m1'], ['m1']])
+  expect(lookup).toHaveBeenCalledOnce()
+  const trace = Promise.withResolvers<Response>()
+  lookup.mockReturnValue(trace.promise)
+  advance(60_000)
+  expect(await membersFor(READ)).toEqual(['m1'])
+  trace.resolve(new Response('colo=SIN\n'))
+  await expect.poll(() => membersFor(READ)).toEqual(['m3'])
 })
 
 test('a large range that spans pages keeps the extension in its JSON', {

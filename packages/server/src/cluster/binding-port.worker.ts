@@ -2,7 +2,7 @@
 import { bindingScope, callViaBinding } from '../../../../src/worker/binding/binding.ts'
 import { fetchViaBinding } from '../../../../src/worker/binding-http.ts'
 import { ports, type Env as WorkerEnv } from '../../../../src/worker/edge.ts'
-import { regionPoint } from '../../../../src/worker/routing/proximity.ts'
+import { emulatedTraceUrl } from '../../../../src/worker/routing/own-location.ts'
 import { BINDING_KEY } from '../runtime/config.ts'
 import { delayedMembers } from './delayed-members.worker.ts'
 import type { Distances } from './distances.ts'
@@ -17,15 +17,13 @@ export const bindingPort: ExportedHandler<Env> = {
     const { props, url, method, requestId, ageMs, minRevision } = JSON.parse(
       searchParams.get('call') ?? '',
     )
-    const { near, located } = locate(edgeEnv(env))
-    const binding = { ports, env: located, ctx, props }
+    const binding = { ports, env: inCallerRegion(edgeEnv(env)), ctx, props }
     if (pathname === '/scope') return Response.json(bindingScope(binding))
-    if (pathname === '/fetch') return fetchViaBinding(binding, new Request(url, request), near)
+    if (pathname === '/fetch') return fetchViaBinding(binding, new Request(url, request))
     const response = await callViaBinding(binding, method, await request.bytes(), {
       requestId: Uint8Array.from(requestId),
       ageMs,
       minRevision: BigInt(minRevision),
-      near,
     })
     if (response instanceof Response) return response
     if (response instanceof Uint8Array) return new Response(response)
@@ -44,12 +42,12 @@ function hasKey({ headers }: Request, key: string | undefined): boolean {
 }
 
 /** Places the app in the caller's region of `--rtt`, if that option is set. */
-function locate(env: Env): { readonly near: object | undefined; readonly located: Env } {
-  if (env.QUORATE_RTT === undefined) return { near: undefined, located: env }
+function inCallerRegion(env: Env): Env {
+  if (env.QUORATE_RTT === undefined) return env
   const distances = JSON.parse(env.QUORATE_RTT) as Distances
-  const point = regionPoint(distances.caller)
   return {
-    near: point === null ? {} : { latitude: String(point[0]), longitude: String(point[1]) },
-    located: { ...env, MEMBERS: delayedMembers(env.MEMBERS, distances) },
+    ...env,
+    MEMBERS: delayedMembers(env.MEMBERS, distances),
+    QUORATE_TRACE_URL: emulatedTraceUrl(distances.caller),
   }
 }
