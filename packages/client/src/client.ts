@@ -24,7 +24,7 @@ import {
   SIGNAL,
   settings,
 } from './base/check.ts'
-import { isLoadShedding, QuorateError } from './base/errors.ts'
+import { QuorateError } from './base/errors.ts'
 import type { Bytes, KeySpace, Range } from './base/keys.ts'
 import type { Fields, Input, Rpc } from './base/wire.ts'
 import { CACHED_OPTIONS, PrefixCache } from './cache/cached.ts'
@@ -50,6 +50,7 @@ import {
   rollback,
 } from './kv/history.ts'
 import { KeyIterator, type ListOptions } from './kv/list.ts'
+import { readNearby } from './kv/nearby.ts'
 import * as op from './kv/operations.ts'
 import { stm, type TransactionContext } from './kv/stm.ts'
 import { CONDITION, type CommitOptions, type RunOperation, Transaction } from './kv/transaction.ts'
@@ -400,6 +401,9 @@ export class Client {
    * result. Writes are buffered, then committed atomically if none of the keys that `work` read
    * have changed. On a conflict `work` runs again, so it should have no other side effects.
    *
+   * `work` reads from the nearest member, so it may see old data. Its result or error reaches you
+   * only if its reads were current, even if it writes nothing.
+   *
    * Rejects with code `ABORTED` if conflicts continue until `timeout`.
    *
    * ```ts
@@ -554,23 +558,19 @@ export class Client {
   }
 
   async #read<T>(operation: op.Operation<T>, options: ReadOptions): Promise<T> {
-    const { consistency, signal, timeout = this.#caller.timeout } = options
+    const { consistency, signal, timeout } = options
     const { minRevision = consistency === 'sequential' ? this.revision : undefined } = options
     const mayBeStale = minRevision !== undefined || consistency === 'serializable'
     if (consistency === 'linearizable' || !mayBeStale) return this.#run(operation, options)
-    const request = { ...operation.request(this.#space, () => 0n), serializable: true }
-    const context = { signal, timeout: minRevision ? timeout / 2 : timeout }
-    let response = await this.#caller
-      .call(RangeCall, request, { ...context, minRevision })
-      .catch((error: QuorateError) => {
-        // Fall back to a linearizable read below. The cluster may have been replaced, and the new
-        // cluster may never reach this revision.
-        if (minRevision && error.retryable && !isLoadShedding(error)) return {}
-        throw error
-      })
-    // Quorate waits for `minRevision`, but an etcd member may return older data.
-    if (minRevision && op.revisionOf(response) < minRevision)
-      response = await this.#caller.call(RangeCall, { ...request, serializable: false }, context)
+    const caller = this.#caller
+    const range = operation.request(this.#space, () => 0n)
+    const request = (serializable: boolean) => ({ ...range, serializable })
+    const floor = { cluster: caller.cluster, revision: minRevision ?? 0n }
+    // Wait for as long as possible, because the caller may know that there is no quorum.
+    const context = { signal, timeout, patienceMs: Number.POSITIVE_INFINITY }
+    const response = minRevision
+      ? (await readNearby(caller, RangeCall, request, floor, context)).response
+      : await caller.call(RangeCall, request(true), context)
     return operation.result(this.#space, response as never)
   }
 

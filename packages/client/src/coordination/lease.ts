@@ -10,6 +10,14 @@ const DEFAULT_TTL = 30
 /** For each lease, a function that renews it now, unless it has just been renewed. */
 const earlyRenewals = new WeakMap<Lease, () => void>()
 
+/** For each lease, a function that returns the milliseconds since its last renewal was sent. */
+const ages = new WeakMap<Lease, () => number>()
+
+/** Reports whether a lease may have expired. After a pause, `lost` fires later than this. */
+export function isOverdue(lease: Lease): boolean {
+  return (ages.get(lease)?.() ?? 0) >= lease.ttl * 1000
+}
+
 /** For a held lock's lease, a check that runs with each renewal. If it throws, both are lost. */
 export const renewalChecks = new WeakMap<Lease, (context: Context) => Promise<void>>()
 
@@ -108,6 +116,7 @@ export class Lease {
   async #keepAlive(age: () => number): Promise<void> {
     const { signal } = this.#ended
     const ms = this.ttl * 1000
+    ages.set(this, () => age())
     try {
       for (;;) {
         await new Promise<void>((renew) => {

@@ -12,10 +12,11 @@ import { abortable, backoff, createDeadline, pause, sleep } from '../base/time.t
 import type { KeyValue } from '../generated/messages.ts'
 import { Range, Txn } from '../generated/rpcs.ts'
 import { CLEANUP_OPTIONS, randomLeaseId, writeDuringGrant } from '../kv/grant.ts'
+import { ReadTxn, readNearby } from '../kv/nearby.ts'
 import { type Condition, revisionOf } from '../kv/operations.ts'
 import { startWatch } from '../kv/watch.ts'
 import { type Caller, type CallOptions, isWorker } from '../transport/caller.ts'
-import { grantLease, type Lease, renewalChecks, startRenewalGap } from './lease.ts'
+import { grantLease, isOverdue, type Lease, renewalChecks, startRenewalGap } from './lease.ts'
 
 /** Options for `q.lock`, `q.tryLock` and `election.campaign`. */
 export interface LockOptions {
@@ -293,7 +294,7 @@ async function acquireDuringGrant(
       if (fence === undefined) throw lockLostError()
       if (fence !== first?.create_revision) {
         assertWaiter(waiter.queue, first)
-        await waitUntilFirst(waiter, fence)
+        await waitUntilFirst(waiter, fence, lease)
       }
       return new LockHandle(caller, key, fence, lease)
     }
@@ -325,23 +326,47 @@ async function enqueue(waiter: Waiter): Promise<Position> {
   return { fence: response.succeeded ? revisionOf(response) : undefined, first }
 }
 
-/** Resolves when all earlier waiters have left. Watches only the immediate predecessor. */
+/**
+ * Resolves when all earlier waiters have left. Watches only the immediate predecessor. No earlier
+ * waiter can appear after the fence, so any member that has applied it can show that none is left.
+ */
 async function waitUntilFirst(
   { caller, queue, key, signal }: Waiter,
   fence: bigint,
+  lease: Lease,
 ): Promise<void> {
   const waiters = queue.range(ALL_WAITERS)
   const predecessor = { ...OLDEST, sort_order: 'DESCEND', max_create_revision: fence - 1n } as const
-  const success = [{ request_range: { key } }, { request_range: { ...waiters, ...predecessor } }]
+  const ranges = [{ key }, { ...waiters, ...predecessor }]
+  const request = (serializable: boolean) => ({
+    success: ranges.map((range) => ({ request_range: { ...range, serializable } })),
+  })
+  const { cluster } = caller
+  let seen = fence
   for (let failures = 0; ; ) {
     try {
-      const response = await caller.call(Txn, { success }, { signal })
+      if (caller.revision > seen) seen = caller.revision
+      const floor = { cluster, revision: seen }
+      // A lagging member may still have the key of an expired lease, or a compacted revision.
+      const context = { signal, patienceMs: failures > 0 || isOverdue(lease) ? 0 : undefined }
+      const { response, isLinearizable } = await readNearby(
+        caller,
+        ReadTxn,
+        request,
+        floor,
+        context,
+      )
+      if (!isLinearizable && isOverdue(lease)) continue
       const [own, next] = response.responses.map(({ response_range }) => response_range?.kvs[0])
       if (own?.create_revision !== fence) throw lockLostError()
       if (next === undefined) return
       assertWaiter(queue, next)
       const options = { signal, startRevision: revisionOf(response) + 1n, only: 'delete' } as const
-      for await (const _ of await startWatch(caller, UNPREFIXED, next.key, options)) break
+      for await (const release of await startWatch(caller, UNPREFIXED, next.key, options)) {
+        seen = release.revision
+        failures = 0
+        break
+      }
     } catch (thrown) {
       // After an outage or a compaction, read the queue again. Losing the lease ends the wait.
       const error = toError(thrown)

@@ -4,26 +4,20 @@ import { BYTES, check, EXPIRY, invalid, putSettings } from '../base/check.ts'
 import { QuorateError } from '../base/errors.ts'
 import { type Bytes, KeySpace, toBytes } from '../base/keys.ts'
 import { sleep, stopwatch } from '../base/time.ts'
-import type { KeyValue } from '../generated/messages.ts'
-import { Range, Txn } from '../generated/rpcs.ts'
+import { Txn } from '../generated/rpcs.ts'
 import type { Caller, CallOptions } from '../transport/caller.ts'
 import { type Entry, toEntry } from './entry.ts'
 import { callWithTTLs, type LeaseFor } from './grant.ts'
-import { idOf, type PutOptions, put, delete as remove, revisionOf } from './operations.ts'
+import { idOf, type PutOptions, put, delete as remove } from './operations.ts'
+import { type KeyState, ReadSet } from './read-set.ts'
 import { requestsOf } from './transaction.ts'
 
 type Expiry = Omit<PutOptions, 'previous'>
 
-/** A key and its value. `kv` is undefined if the key does not exist. */
-interface KeyState {
-  readonly key: Uint8Array
-  readonly kv: KeyValue | undefined
+interface Write extends KeyState {
   /** The options of a buffered put. */
   readonly expiry?: Expiry
 }
-
-/** Indexed by the key's bytes, joined with commas. */
-type KeyStates = ReadonlyMap<string, KeyState>
 
 /**
  * The `tx` argument of a `q.stm` callback. It tracks the reads of one attempt and buffers its
@@ -33,32 +27,21 @@ export class TransactionContext {
   readonly #caller: Caller
   readonly #space: KeySpace
   readonly #options: CallOptions
-  /** Keys as of `#revision`, prefetched by the previous attempt's failed commit. */
-  readonly #prefetched: KeyStates
-  readonly #reads = new Map<string, KeyState>()
-  readonly #writes = new Map<string, KeyState>()
-  /** The revision for all reads, or 0n before the first read. */
-  #revision: bigint
-  #firstRead: Promise<void> | undefined
+  readonly #reads: ReadSet
+  /** Indexed like the reads. */
+  readonly #writes = new Map<string, Write>()
 
-  constructor(
-    caller: Caller,
-    space: KeySpace,
-    options: CallOptions,
-    prefetched: KeyStates,
-    revision: bigint,
-  ) {
+  constructor(caller: Caller, space: KeySpace, options: CallOptions, reads: ReadSet) {
     this.#caller = caller
     this.#space = space
     this.#options = options
-    this.#prefetched = prefetched
-    this.#revision = revision
+    this.#reads = reads
   }
 
   /**
    * Returns the entry for `key`, or null if the key does not exist. If this attempt has written the
    * key, the read sees that write, but not yet its revision or the lease for its `ttl`. All other
-   * keys are read at the same revision as the attempt's first read.
+   * keys are read at the same revision as the attempt's first read, which may be out of date.
    *
    * ```ts
    * await q.stm(async (tx) => (await tx.get('stock'))?.text())
@@ -67,12 +50,7 @@ export class TransactionContext {
   async get(key: Bytes): Promise<Entry | null> {
     check('get', arguments, { key: BYTES })
     const fullKey = this.#space.key(key)
-    const name = fullKey.join()
-    let state = this.#writes.get(name) ?? this.#reads.get(name)
-    if (state === undefined) {
-      state = this.#prefetched.get(name) ?? { key: fullKey, kv: await this.#read(fullKey) }
-      this.#reads.set(name, state)
-    }
+    const state = this.#writes.get(fullKey.join()) ?? (await this.#reads.get(fullKey))
     return state.kv === undefined ? null : toEntry(this.#space, state.kv)
   }
 
@@ -88,7 +66,7 @@ export class TransactionContext {
     check('put', arguments, { key: BYTES, value: BYTES, options: putSettings(EXPIRY) })
     const fullKey = this.#space.key(key)
     const name = fullKey.join()
-    const before = this.#writes.get(name) ?? this.#reads.get(name)
+    const before = this.#writes.get(name) ?? this.#reads.keys.get(name)
     const expiry = options.keepTTL ? this.#keptExpiry(name, options.ttl) : { ...options }
     const lease = idOf((options.keepTTL ? before?.kv : options)?.lease ?? 0n)
     const unsetFields = { create_revision: 0n, mod_revision: 0n, version: 0n }
@@ -109,64 +87,38 @@ export class TransactionContext {
     this.#writes.set(fullKey.join(), { key: fullKey, kv: undefined })
   }
 
-  /**
-   * Commits the buffered writes. Returns undefined on success. On a conflict, returns the context
-   * for the next attempt.
-   */
-  async commit(): Promise<TransactionContext | undefined> {
-    // A read-only transaction needs no validation, because all reads were at one revision.
-    if (this.#writes.size === 0) return undefined
-    const reads = [...this.#reads]
+  /** Commits the buffered writes, if any. Returns false if the reads were out of date. */
+  async commit(): Promise<boolean> {
+    if (this.#reads.isLost) return false
+    if (this.#writes.size === 0) return this.#reads.validate()
     const writes = Array.from(this.#writes.values(), ({ key, kv, expiry }) =>
       kv === undefined ? remove(key) : put(key, kv.value, expiry),
     )
     const request = (leaseFor: LeaseFor) => ({
-      compare: reads.map(([, { key, kv }]) => ({
-        key,
-        target: 'MOD' as const,
-        mod_revision: kv?.mod_revision ?? 0n,
-      })),
+      compare: this.#reads.unchanged(),
       // The keys already have the client's prefix.
       success: requestsOf(writes, new KeySpace(toBytes('')), leaseFor),
-      failure: reads.map(([, { key }]) => ({ request_range: { key } })),
     })
     const response = await callWithTTLs(this.#caller, Txn, request, this.#options)
-    if (response.succeeded) return undefined
-    const prefetched = reads.map(([name, { key }], i): [string, KeyState] => [
-      name,
-      { key, kv: response.responses[i]?.response_range?.kvs[0] },
-    ])
-    const revision = revisionOf(response)
-    return new TransactionContext(
-      this.#caller,
-      this.#space,
-      this.#options,
-      new Map(prefetched),
-      revision,
-    )
+    this.#reads.confirm(response)
+    return response.succeeded
   }
 
   /** Returns the options for a put with `keepTTL`, given what this attempt knows about the key. */
   #keptExpiry(name: string, ttl: number | undefined): Expiry {
     const written = this.#writes.get(name)
     // The commit fails if a key has expired since it was read, so it needs no spare lease.
-    if (!written) return { keepTTL: true, ttl: this.#reads.get(name)?.kv?.lease ? undefined : ttl }
+    if (!written)
+      return { keepTTL: true, ttl: this.#reads.keys.get(name)?.kv?.lease ? undefined : ttl }
     const { kv, expiry = {} } = written
     if (!kv && !ttl) invalid('put: keepTTL needs ttl, because the transaction has deleted the key')
     return kv?.lease || expiry.ttl ? expiry : { keepTTL: expiry.keepTTL, ttl }
   }
+}
 
-  async #read(key: Uint8Array): Promise<KeyValue | undefined> {
-    // Later reads wait for the first read to choose the revision. The first read itself must not
-    // await here, because it has to set `#firstRead` before any concurrent read starts.
-    if (this.#revision === 0n && this.#firstRead !== undefined) await this.#firstRead
-    const pending = this.#caller.call(Range, { key, revision: this.#revision }, this.#options)
-    this.#firstRead ??= pending.then((response) => {
-      this.#revision ||= revisionOf(response)
-    })
-    await this.#firstRead
-    return (await pending).kvs[0]
-  }
+/** Reports whether an error says nothing about the data, or makes another attempt unsafe. */
+function isOutage(thrown: unknown): boolean {
+  return thrown instanceof QuorateError && (thrown.retryable || thrown.outcome !== 'not done')
 }
 
 /** Runs `work` and commits its writes, retrying until there is no conflict or it times out. */
@@ -177,24 +129,19 @@ export async function stm<T>(
   options: CallOptions,
 ): Promise<T> {
   const age = stopwatch()
-  let tx = new TransactionContext(caller, space, options, new Map(), 0n)
-  for (let conflicts = 1; ; conflicts++) {
-    let next: TransactionContext | undefined
-    let isReading = true
+  let reads: ReadSet | undefined
+  for (let conflicts = 0; ; conflicts++) {
+    reads = new ReadSet(caller, options, reads)
+    const tx = new TransactionContext(caller, space, options, reads)
     try {
       const result = await work(tx)
-      isReading = false
-      next = await tx.commit()
-      if (next === undefined) return result
+      if (await tx.commit()) return result
     } catch (thrown) {
-      // Start over if the revision being read was compacted.
-      if (!(isReading && thrown instanceof QuorateError && thrown.code === 'OUT_OF_RANGE'))
-        throw thrown
-      next = new TransactionContext(caller, space, options, new Map(), 0n)
+      // Old data can make the function throw, or write something that the cluster rejects.
+      if (isOutage(thrown) || (await reads.validate())) throw thrown
     }
     if (age() >= (options.timeout ?? caller.timeout))
       throw new QuorateError('ABORTED', 'stm: too many conflicts', { retryable: true })
-    tx = next
     // Random backoff, so that conflicting transactions do not collide again.
     await sleep(Math.random() * 20 * conflicts, options.signal)
   }

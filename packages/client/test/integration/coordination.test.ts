@@ -188,6 +188,23 @@ describe.each(targets)('$name via $transport', ({ start, options }) => {
   })
 
   describe('stm', () => {
+    test('returns no old data from a member that ignores the minimum revision', async () => {
+      await q.put('lagging', 'old')
+      const body = JSON.stringify({ key: btoa('lagging') })
+      const old = await (await fetch(`${server.url}/v3/kv/range`, { method: 'POST', body })).text()
+      await q.put('lagging', 'new')
+      const lagging = connect({
+        url: server.url,
+        session: false,
+        fetch: async (url, init) =>
+          String(init.body).includes('"serializable":true') ? new Response(old) : fetch(url, init),
+      })
+      const seen: unknown[] = []
+      for (let i = 0; i < 2; i++)
+        await lagging.stm(async (tx) => seen.push((await tx.get('lagging'))?.text()))
+      expect(seen).toEqual(['old', 'new', 'new'])
+    })
+
     test('loses no update under contention', async () => {
       await q.put('stock', '0')
       const add = () =>

@@ -125,3 +125,10 @@ test('a sequential read does not wait forever for a revision of the original', a
   expect(await read()).toBe('new')
   expect(await read()).toBe('new')
 })
+
+test('stm does not wait forever for a revision of the original', async () => {
+  const { q, replace } = client()
+  await q.get('flags/dark')
+  replace()
+  expect(await q.stm(async (tx) => (await tx.get('flags/dark'))?.text())).toBe('new')
+})

@@ -43,6 +43,8 @@ const MAX_RELEASE_ATTEMPTS = 3
  * An outage may be long, and the platform limits the number of subrequests.
  */
 const LEADERLESS_PAUSE_MS = 5000
+/** How long a waiter's read waits for a member to catch up, in milliseconds. */
+const NEARBY_READ_MS = 1000
 
 const DELETE_EVENT = 1
 
@@ -112,14 +114,25 @@ export class ConcurrencyClient {
     return this.#options.ownTimeout ? this.#running.deadline - Date.now() : fallbackMs
   }
 
-  async #call(method: Method, body: Uint8Array, write: boolean): Promise<Uint8Array> {
+  async #call(
+    method: Method,
+    body: Uint8Array,
+    write: boolean,
+    minRevision = 0,
+  ): Promise<Uint8Array> {
     this.#signal.throwIfAborted()
     if (this.#context.subrequests.isExhausted) throw Errors.streamExpired()
-    const timeoutMs = this.#timeLeft(this.#options.timeoutMs)
+    const leftMs = this.#timeLeft(this.#options.timeoutMs)
+    const timeoutMs = minRevision > 0 ? Math.min(Math.ceil(leftMs / 2), NEARBY_READ_MS) : leftMs
     // The caller's request ID applies only to the RPC's main write, not to the lease grant.
     const requestId =
       write && method !== Method.LEASE_GRANT ? this.#context.options.requestId : null
-    const call = buildCall(method, body, write, { ...this.#options, timeoutMs, requestId })
+    const call = buildCall(method, body, write, {
+      ...this.#options,
+      timeoutMs,
+      requestId,
+      minRevision,
+    })
     const result = await callMember(this.#client, call, this.#options.ownTimeout)
     const error = responseError(result)
     if (error !== null) throw withoutCode(error)
@@ -138,10 +151,18 @@ export class ConcurrencyClient {
     return decode('RangeResponse', await this.#call(Method.RANGE, body, false))
   }
 
-  /** Runs several reads at the same revision. */
-  async ranges(requests: RangeRequest[]): Promise<TxnResult> {
+  /**
+   * Runs several reads at the same revision, which is at least `minRevision`. They need a quorum
+   * only if that is 0, or if the nearest member is behind or fails.
+   */
+  async ranges(requests: RangeRequest[], minRevision: bigint): Promise<TxnResult> {
     const body = encodeChecked({ kind: 'txn', compare: [], success: requests, failure: [] })
-    return decodeTxnResult(await this.#call(Method.TXN, body, false))
+    try {
+      return decodeTxnResult(await this.#call(Method.TXN, body, false, Number(minRevision)))
+    } catch (e) {
+      if (minRevision === 0n || !(e instanceof EtcdError) || e.reason === 'overloaded') throw e
+      return this.ranges(requests, 0n)
+    }
   }
 
   /** Deletes a key and returns the response header. */

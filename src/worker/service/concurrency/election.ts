@@ -65,7 +65,7 @@ export async function campaign(
   // The lease is already in the queue, possibly with a different value.
   if (existing !== undefined && !equalBytes(existing.value, value))
     await putLeaderValue(client, key, rev, value, lease)
-  if (!first) await waitUntilFirst(client, keys, { key, revision: rev })
+  if (!first) await waitUntilFirst(client, keys, { key, revision: rev }, header)
   return encode('CampaignResponse', { header, leader: { name, key, rev, lease } })
 }
 

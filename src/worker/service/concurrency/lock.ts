@@ -21,7 +21,7 @@ export async function lock(client: ConcurrencyClient, message: Uint8Array): Prom
   const key = queueKey(keys, lease)
   const { revision, first, header } = await joinQueue(client, keys, putRequest(key, EMPTY, lease))
   if (first) return encode('LockResponse', { header, key })
-  const acquired = await waitUntilFirst(client, keys, { key, revision })
+  const acquired = await waitUntilFirst(client, keys, { key, revision }, header)
   // The lease expired or the key was deleted while the call was waiting.
   if (acquired.own === undefined) throw new EtcdError(Code.Unknown, 'mutex: session is expired')
   return encode('LockResponse', { header: acquired.header, key })

@@ -90,12 +90,14 @@ export async function joinQueue(
 /**
  * Waits until every key in the queue that was created before `revision` has been deleted, and then
  * returns the caller's own key. The preceding key and the caller's key are read in a single call,
- * because each round trip delays the handover to the next waiter.
+ * because each round trip delays the handover to the next waiter. That call needs no quorum, since
+ * no earlier key can appear after the join, whose response header is `joined`.
  */
 export async function waitUntilFirst(
   client: ConcurrencyClient,
   keys: QueueRange,
   { key, revision }: { readonly key: Uint8Array; readonly revision: bigint },
+  joined: Header,
 ): Promise<{ readonly own: KeyValue | undefined; readonly header: Header }> {
   const before = rangeRequest({
     ...keys,
@@ -105,19 +107,22 @@ export async function waitUntilFirst(
     maxCreateRevision: Number(revision) - 1,
     keysOnly: true,
   })
-  for (;;) {
-    const { ranges, revision: now, header } = await client.ranges([before, rangeRequest({ key })])
+  const reads = [before, rangeRequest({ key })]
+  for (let seen = joined?.revision ?? 0n; ; ) {
+    const { ranges, revision: now, header } = await client.ranges(reads, seen)
     const [last] = ranges[0]?.kvs ?? []
     if (last === undefined) return { own: ranges[1]?.kvs[0], header }
-    await waitUntilDeleted(client, last.key, Number(now))
+    seen = await waitUntilDeleted(client, last.key, Number(now))
   }
 }
 
-/** Resolves when the key is deleted or the watch ends. */
+/** Resolves to the revision at which the key is deleted, or to 0 if the watch ends first. */
 async function waitUntilDeleted(
   client: ConcurrencyClient,
   key: Uint8Array,
   from: number,
-): Promise<void> {
-  for await (const event of client.events(key, EMPTY, from)) if (event.isDelete) return
+): Promise<bigint> {
+  for await (const event of client.events(key, EMPTY, from))
+    if (event.isDelete) return event.kv.modRevision
+  return 0n
 }
