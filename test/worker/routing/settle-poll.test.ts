@@ -51,7 +51,7 @@ async function poll(
     return { kind: 'responded', response: { body } } as never
   })
   const call = { body: SettleGoal.encode({ timeoutMs: TIMEOUT_MS }).finish(), requireLeader: true }
-  const running = new SettlePoll(call, {} as never, caller as RoutingScope)
+  const running = new SettlePoll(call, {} as never, { env: {}, ...caller } as RoutingScope)
   const { body } = await running.finish({
     body: SettleStatus.encode({ member: 1, ...admitted }).finish(),
   })
