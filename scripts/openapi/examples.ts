@@ -23,6 +23,7 @@ export const EXAMPLES: Readonly<Record<string, Body>> = {
   '/v3/schema': { prefix: b('flags/') },
   '/v3/history': { key: b('flags/'), range_end: b('flags0'), limit: '10' },
   '/v3/rollback': { key: b('lock'), revision: '3', dry_run: true },
+  '/v3/kv/increment': { key: b('visits'), by: '1' },
   '/v3/kv/compaction': { revision: '2' },
   '/v3/lease/grant': { TTL: '60', ID: '1234' },
   '/v3/lease/keepalive': { ID: '1234' },

@@ -17,6 +17,7 @@ export const TAGS: Readonly<Record<string, string>> = {
 /** Maps service names to tags. A service that is not listed uses its own name as the tag. */
 export const SERVICE_TAGS: Readonly<Record<string, string>> = {
   KV: 'Keys',
+  Counters: 'Keys',
   Revisions: 'Keys',
   Watch: 'Watches',
   Lease: 'Leases',
@@ -59,6 +60,11 @@ export const FIELDS: Readonly<Record<string, string>> = {
     "The caller's current password. With it, a user needs no role to change their own password.",
   quorate_message:
     'A message to store with the revision, up to 1,024 bytes. In a transaction, set it only at the top level. Not part of etcd’s API.',
+  'IncrementRequest.by': 'The amount to add. The default is 0.',
+  'IncrementRequest.min': 'A negative `by` fails if the result is lower.',
+  'IncrementRequest.max': 'A positive `by` fails if the result is higher.',
+  'IncrementRequest.ttl': 'If this call creates the key, it expires after this many seconds.',
+  'IncrementResponse.value': 'The result.',
   'GetSchemaRequest.prefix': 'The prefix. It is empty or ends with a slash.',
   'GetSchemaResponse.schema':
     'The prefix’s JSON Schema, without the fields that the caller may not read. Empty if it has none.',

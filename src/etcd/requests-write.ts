@@ -21,7 +21,8 @@ function toOp(op: RequestOp): Input<Messages['RequestOp']> {
   if (op.kind === 'range') return { requestRange: op }
   if (op.kind === 'put') return { requestPut: op }
   if (op.kind === 'deleteRange') return { requestDeleteRange: op }
-  return op.kind === 'txn' ? { requestTxn: toTxn(op) } : {}
+  if (op.kind === 'increment') return { quorateIncrement: op }
+  return op.kind === 'empty' ? {} : { requestTxn: toTxn(op) }
 }
 
 function toTxn({ compare, success, failure }: TxnRequest): Input<Messages['TxnRequest']> {

@@ -226,6 +226,7 @@ function readSubmessage<T>(r: WireReader, read: (r: WireReader, end: number) => 
 
 function readRequestOp(r: WireReader, end: number, depth: number): RequestOp {
   let op: RequestOp = { kind: 'empty' }
+  let increment: Uint8Array | null = null
   while (r.pos < end) {
     const tag = r.tag()
     if (tag === ((1 << 3) | BYTES)) op = readSubmessage(r, readRange)
@@ -233,9 +234,14 @@ function readRequestOp(r: WireReader, end: number, depth: number): RequestOp {
     else if (tag === ((3 << 3) | BYTES)) op = readSubmessage(r, readDeleteRange)
     else if (tag === ((4 << 3) | BYTES))
       op = readSubmessage(r, (r, end) => readTxn(r, end, depth + 1))
+    else if (tag === ((110 << 3) | BYTES)) increment = r.bytes()
     else r.skip(tag & 7)
   }
-  return op
+  // Older releases skip the increment, and accept the operation if it also has one of etcd's. That
+  // one must win in any order, or members would apply the same entry differently.
+  if (increment === null || op.kind !== 'empty') return op
+  const request = decode('IncrementRequest', increment)
+  return { kind: 'increment', ...request, ttl: clamp(request.ttl) }
 }
 
 function readTxn(r: WireReader, end: number, depth: number): TxnRequest {

@@ -71,7 +71,7 @@ function writeKeyValues(w: ReverseWriter, field: number, kvs: readonly KeyValue[
 /** Writes a response without its header. */
 function writeResponse(
   w: ReverseWriter,
-  response: RangeResponse | PutResponse | DeleteRangeResponse | TxnResponse,
+  response: RangeResponse | PutResponse | DeleteRangeResponse | TxnResponse | OpResponse,
 ): void {
   if (response.kind === 'range') {
     w.number(4, response.count)
@@ -82,6 +82,8 @@ function writeResponse(
   } else if (response.kind === 'deleteRange') {
     writeKeyValues(w, 3, response.prevKvs)
     w.number(2, response.deleted)
+  } else if (response.kind === 'increment') {
+    w.bigint(2, response.value)
   } else {
     for (let i = response.responses.length - 1; i >= 0; i--)
       writeOp(w, response.responses[i] as OpResponse)
@@ -89,7 +91,7 @@ function writeResponse(
   }
 }
 
-const OP_FIELD = { range: 1, put: 2, deleteRange: 3, txn: 4 } as const
+const OP_FIELD = { range: 1, put: 2, deleteRange: 3, txn: 4, increment: 110 } as const
 
 function writeOp(w: ReverseWriter, response: OpResponse): void {
   const op = w.mark
@@ -112,7 +114,7 @@ function estimateOpSize(response: OpResponse): number {
   if (response.kind === 'deleteRange') return estimateSize(response.prevKvs)
   if (response.kind === 'put')
     return response.prevKv === null ? 96 : estimateSize([response.prevKv])
-  return estimateTxnSize(response)
+  return response.kind === 'increment' ? 96 : estimateTxnSize(response)
 }
 
 function estimateTxnSize({ responses }: TxnResponse): number {

@@ -192,5 +192,16 @@ export const ATTACKS: readonly Attack[] = [
     call: (n) => ['DeleteRange', { ...liveKeys(2000, (2000 * n) % LIVE_KEYS), prev_kv: true }],
   },
   writes(500, 'grants of fixed leases', 'LeaseGrant', { TTL: 2, quorate_fixed: true }),
+  writes(500, 'increments of a large value', 'Txn', {
+    success: [{ quorate_increment: { ...large(0), by: 1 } }],
+  }),
+  {
+    name: 'increments that each grant a lease',
+    count: 20,
+    call: (n) => {
+      const counter = (i: number) => ({ key: keyIn(`evil/count/${n}`, i), by: 1, ttl: 1 })
+      return ['Txn', { success: times(128, (i) => ({ quorate_increment: counter(i) })) }]
+    },
+  },
   ...LONG_KEY_ATTACKS.map((attack) => ({ ...attack, setup: LONG_KEYS })),
 ]

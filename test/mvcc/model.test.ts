@@ -14,6 +14,7 @@ import { storedVersions } from '../harness/versions.ts'
 import { hashOf } from './hash.ts'
 import { Model, toKeyValue } from './model.ts'
 import {
+  anyCounterTxn,
   anyHistory,
   anyRange,
   anyReadTxn,
@@ -59,7 +60,7 @@ const steps = fc.array(
       weight: 6,
       arbitrary: fc.record({
         do: fc.constant('write' as const),
-        request: anyWriteOrRollback,
+        request: fc.oneof({ weight: 4, arbitrary: anyWriteOrRollback }, anyCounterTxn),
         /** Null for an entry from before cluster format 5. */
         user: fc.constantFrom(null, '', 'ann', 'bob'),
         message: fc.constantFrom('', 'why'),
@@ -132,7 +133,7 @@ describe('the store against a naive model of etcd', () => {
         const model = new Model()
         const db = new TestDb(4)
         let index = 0
-        for (const id of LEASES) {
+        for (const id of [...LEASES, ...model.leases.keys()]) {
           if (index === 2) break
           model.apply(grant(id))
           db.apply(grant(id), 10, requestIdOf(++index))
@@ -288,7 +289,7 @@ function compareFullState(model: Model, db: TestDb): void {
       count: kvs.length,
     })
   }
-  expect(new Map(store.leases(null, 100).map((l) => [l.id, l.ttl]))).toEqual(model.leases)
+  expect(new Map(store.leases(null, 1000).map((l) => [l.id, l.ttl]))).toEqual(model.leases)
   for (const id of LEASES)
     expect([...leaseKeys(store, id as LeaseId)]).toEqual(model.leaseKeys(id as LeaseId))
   const hash = finish(store.hashKV(0)).hash

@@ -8,6 +8,7 @@ import { Result, resultToError } from '../../src/mvcc/index.ts'
 import type {
   Compare,
   HistoryRequest,
+  IncrementRequest,
   KeyValue,
   OpResponse,
   Origin,
@@ -23,7 +24,7 @@ import type {
   WriteResponse,
 } from '../../src/mvcc/model/types.ts'
 import type { LeaseId, Revision } from '../../src/types.ts'
-import { latin1Text } from '../harness/encoding.ts'
+import { latin1Bytes, latin1Text } from '../harness/encoding.ts'
 
 export interface ModelVersion extends KeyValue {
   readonly sub: number
@@ -57,6 +58,8 @@ export class Model {
   versions: ModelVersion[] = []
   leases = new Map<LeaseId, number>()
   origins = new Map<number, Origin>()
+  /** The first ID to try for the current operation's lease. */
+  private nextLease = 0n
 
   clone(): Model {
     const copy = new Model()
@@ -161,6 +164,7 @@ export class Model {
 
   apply(request: WriteRequest, stamp: Stamp | null = null): ModelResult {
     const changes: ModelVersion[] = []
+    const leases = new Map(this.leases)
     try {
       const response = this.execute(request, changes)
       if (changes.length > 0) this.revision++
@@ -168,6 +172,9 @@ export class Model {
         this.origins.set(this.revision, originOf(request, stamp))
       return { error: null, revision: this.revision, wrote: changes.length > 0, response }
     } catch (e) {
+      // Unlike the store, the model finds a failing increment only when it gets there.
+      this.versions.length -= changes.length
+      this.leases = leases
       return { error: toEtcdError(e), revision: this.revision, wrote: false, response: null }
     }
   }
@@ -181,6 +188,7 @@ export class Model {
         return this.run(request, changes) as WriteResponse
       case 'txn': {
         const path = this.path(request)
+        this.nextLease = request.grants?.firstId ?? 0n
         this.check(request, [...path])
         const response = this.runTxn(request, [...path], changes)
         return { kind: 'txn', succeeded: response.succeeded, responses: response.responses }
@@ -279,6 +287,7 @@ export class Model {
       else {
         const before = changes.length
         const response = this.run(op, changes) as OpResponse
+        this.nextLease++
         const touched = op.kind === 'range' ? before > 0 : changes.length > 0
         responses.push({
           ...response,
@@ -297,6 +306,8 @@ export class Model {
       this.put(op, prev ?? null, changes)
       return { kind: 'put', prevKv: op.prevKv && prev ? toKeyValue(prev) : null }
     }
+    if (op.kind === 'increment')
+      return this.increment(op, this.liveAt(seen, op.key, EMPTY)[0] ?? null, changes)
     if (op.kind !== 'deleteRange') throw new Error('expected a put, range or deleteRange')
     const kvs = this.liveAt(seen, op.key, op.rangeEnd)
     for (const kv of kvs) this.remove(kv.key, changes)
@@ -305,6 +316,24 @@ export class Model {
       deleted: kvs.length,
       prevKvs: op.prevKv ? kvs.map(toKeyValue) : [],
     }
+  }
+
+  private increment(op: IncrementRequest, prev: ModelVersion | null, changes: ModelVersion[]) {
+    const text = prev ? latin1Text(prev.value) : '0'
+    if (!/^-?\d+$/.test(text)) throw new ModelError(Result.NotAnInteger)
+    const value = BigInt(text) + op.by
+    const isLow = op.min !== undefined && op.by < 0 && value < op.min
+    const isHigh = op.max !== undefined && op.by > 0 && value > op.max
+    if (isLow || isHigh) throw new ModelError(Result.CounterOutOfBounds)
+    if (value >= 2n ** 63n || value < -(2n ** 63n)) throw new ModelError(Result.CounterOverflow)
+    let lease = prev?.lease ?? (0n as LeaseId)
+    if (prev === null && op.ttl > 0) {
+      for (lease = this.nextLease as LeaseId; this.leases.has(lease); ) lease++
+      this.leases.set(lease, op.ttl)
+    }
+    const flags = { prevKv: false, ignoreValue: false, ignoreLease: false }
+    this.put({ ...op, kind: 'put', value: latin1Bytes(`${value}`), lease, ...flags }, prev, changes)
+    return { kind: 'increment', value }
   }
 
   private put(op: PutRequest, prev: ModelVersion | null, changes: ModelVersion[]): void {

@@ -4,6 +4,7 @@ import type {
   Compare,
   DeleteRangeRequest,
   HistoryRequest,
+  IncrementRequest,
   PutRequest,
   RangeRequest,
   RequestOp,
@@ -19,6 +20,14 @@ import fc from '../harness/fast-check.ts'
 export function put(key: string, value: string, overrides: Partial<PutRequest> = {}): PutRequest {
   const none = { lease: 0n as LeaseId, prevKv: false, ignoreValue: false, ignoreLease: false }
   return { kind: 'put', key: latin1Bytes(key), value: latin1Bytes(value), ...none, ...overrides }
+}
+
+export function increment(
+  key: string,
+  by = 1n,
+  overrides: Partial<IncrementRequest> = {},
+): IncrementRequest {
+  return { kind: 'increment', key: latin1Bytes(key), by, ttl: 0, ...overrides }
 }
 
 export function del(key: string, rangeEnd = '', prevKv = false): DeleteRangeRequest {
@@ -248,6 +257,25 @@ export const anyWriteOrRollback: fc.Arbitrary<WriteRequest> = fc.oneof(
   { weight: 8, arbitrary: anyWrite },
   { weight: 1, arbitrary: anyRollback },
 )
+
+const amount = fc.constantFrom(0n, 1n, 1n, -1n, 2n, -3n, 2n ** 63n - 1n, -(2n ** 63n))
+export const anyIncrement: fc.Arbitrary<IncrementRequest> = fc
+  .tuple(
+    fc.record({ key, by: amount, ttl: fc.constantFrom(0, 30) }),
+    fc.oneof(fc.constant({}), fc.record({ min: amount, max: amount }, { requiredKeys: [] })),
+  )
+  .map(([fields, bounds]) => ({ kind: 'increment', ...fields, ...bounds }))
+
+/** A transaction with increments. Its lease IDs collide with earlier ones and with LEASES. */
+export const anyCounterTxn: fc.Arbitrary<WriteRequest> = fc
+  .array(
+    fc
+      .tuple(fc.oneof(anyIncrement, anyIncrement, anyIncrement, anyDelete, anyPut), rarely)
+      .map(([op, isNested]) => (isNested ? txn([], [op, range('\0', '\0')]) : op)),
+    { minLength: 1, maxLength: 4 },
+  )
+  .map((ops) => ({ ...txn([], ops), grants: { firstId: 6n as LeaseId, time: 0 } }))
+  .filter(isValid)
 
 export const anyReadTxn: fc.Arbitrary<TxnRequest> = fc.record({
   kind: fc.constant('txn' as const),

@@ -75,6 +75,17 @@ const deleteRange = fc.record({
   rangeEnd: bytes,
   prevKv: fc.boolean(),
 })
+const increment = fc.record(
+  {
+    kind: fc.constant('increment' as const),
+    key: bytes,
+    by: int64,
+    min: int64,
+    max: int64,
+    ttl: safe,
+  },
+  { requiredKeys: ['kind', 'key', 'by', 'ttl'] },
+)
 const compare: fc.Arbitrary<Compare> = fc
   .record({ result: fc.nat(5), target: fc.nat(6), key: bytes, rangeEnd: bytes, bytes, int64 })
   .map(({ bytes, int64, ...c }) => ({
@@ -87,6 +98,7 @@ const { txn } = fc.letrec<{ op: RequestOp; txn: TxnRequest }>((tie) => ({
     put,
     range,
     deleteRange,
+    increment,
     fc.constant({ kind: 'empty' as const }),
     tie('txn'),
   ),
@@ -116,6 +128,10 @@ function properties(op: RequestOp): Record<string, unknown> {
       }
     case 'deleteRange':
       return { ...op, kind: undefined }
+    case 'increment': {
+      const { kind: _, key, ...numbers } = op
+      return { key, ...Object.fromEntries(Object.entries(numbers).map(([k, n]) => [k, long(n)])) }
+    }
     case 'empty':
       return {}
     case 'txn': {
@@ -129,6 +145,7 @@ function properties(op: RequestOp): Record<string, unknown> {
                   range: 'requestRange',
                   deleteRange: 'requestDeleteRange',
                   txn: 'requestTxn',
+                  increment: 'quorateIncrement',
                 }[o.kind]]: properties(o),
               },
         )
@@ -323,6 +340,7 @@ const deleteResponse = fc.record({
   deleted: nat,
   prevKvs: kvs,
 })
+const incrementResponse = fc.record({ kind: fc.constant('increment' as const), value: int64 })
 const headerRevision = fc.option(nat.map(revision))
 const { txnResponse } = fc.letrec<{
   op: OpResponse
@@ -331,7 +349,10 @@ const { txnResponse } = fc.letrec<{
   op: fc.oneof(
     { maxDepth: 3 },
     fc
-      .tuple(fc.oneof(rangeResponse, putResponse, deleteResponse), headerRevision)
+      .tuple(
+        fc.oneof(rangeResponse, putResponse, deleteResponse, incrementResponse),
+        headerRevision,
+      )
       .map(([a, headerRevision]) => ({ ...a, headerRevision })),
     tie('txnResponse'),
   ),
@@ -367,6 +388,8 @@ function response(a: OpResponse | Omit<OpResponse, 'headerRevision'>): Record<st
       return op.prevKv ? { prevKv: keyValue(op.prevKv) } : {}
     case 'deleteRange':
       return { deleted: String(op.deleted), prevKvs: op.prevKvs.map(keyValue) }
+    case 'increment':
+      return { value: String(op.value) }
     case 'txn':
       return {
         succeeded: op.succeeded,
@@ -376,6 +399,7 @@ function response(a: OpResponse | Omit<OpResponse, 'headerRevision'>): Record<st
             range: 'responseRange',
             deleteRange: 'responseDeleteRange',
             txn: 'responseTxn',
+            increment: 'quorateIncrement',
           }[r.kind]]: {
             header: r.headerRevision === null ? {} : { revision: String(r.headerRevision) },
             ...response(r),

@@ -8,6 +8,7 @@ export type RpcName =
   | 'DeleteRange'
   | 'Txn'
   | 'Compact'
+  | 'Increment'
   | 'History'
   | 'Rollback'
   | 'GetSchema'
@@ -156,6 +157,20 @@ export const RPCS = {
     request: 'CompactionRequest',
     response: 'CompactionResponse',
     member: quorate.member.Method.COMPACT,
+    pages: null,
+  },
+  Increment: {
+    name: 'Increment',
+    id: 94,
+    grpcPath: '/quoratepb.Counters/Increment',
+    paths: [ '/v3/kv/increment' ],
+    requestStream: false,
+    responseStream: false,
+    write: true,
+    blocking: false,
+    request: 'IncrementRequest',
+    response: 'IncrementResponse',
+    member: null,
     pages: null,
   },
   History: {

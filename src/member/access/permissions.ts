@@ -76,12 +76,16 @@ function footprintOf(request: WriteRequest): Footprint {
         if (part.prevKv) read.push(part)
         if (part.kind === 'put' && part.lease !== NO_LEASE) leases.add(part.lease)
         break
+      case 'increment':
       case 'rollback':
         write.push(part)
         read.push(part)
         break
       case 'leaseRevoke':
         leases.add(part.id)
+        break
+      default:
+        part.kind satisfies 'empty' | 'compaction' | 'leaseGrant' | 'auth'
     }
   }
   return footprint

@@ -8,6 +8,7 @@ import { FairRateLimit } from '../../base/fair-rate-limit.ts'
 import { Errors, type EtcdError } from '../../errors/index.ts'
 import { MAX_SCHEMA_PREFIX_BYTES, SCHEMA_STEPS_PER_SECOND } from '../../limits.ts'
 import {
+  incrementsOf,
   type KeyValue,
   type PutRequest,
   type RangeRequest,
@@ -30,11 +31,15 @@ import { NO_LEASE } from '../../types.ts'
 import { SCHEMA_KEYS, SchemaListing, SLASH, startsWith } from './schema-listing.ts'
 
 /** The parts of a put that a schema concerns. */
-interface Put extends Pick<PutRequest, 'key' | 'value' | 'lease'> {
+interface Put extends Pick<PutRequest, 'key' | 'lease'> {
+  /** Null for an increment, whose result is not known before it is applied. */
+  readonly value: Uint8Array | null
   readonly ignoreValue?: boolean
   /** Whether a rollback restores the value. */
   readonly isRestored?: boolean
 }
+
+const NO_INCREMENT = 'its prefix has a schema, so it cannot be incremented. Use another prefix'
 
 export class Schemas {
   readonly listing: SchemaListing
@@ -85,7 +90,8 @@ export class Schemas {
     principal: Principal | null,
   ): EtcdError | null {
     if (request.kind !== 'txn' && (request.kind !== 'put' || !this.#mayCheck(request))) return null
-    const puts = putsOf(request).filter((put) => this.#mayCheck(put))
+    const counters = incrementsOf(request).map(({ key }) => ({ key, value: null, lease: NO_LEASE }))
+    const puts = [...putsOf(request), ...counters].filter((put) => this.#mayCheck(put))
     // A retry gets here without a permission check, and the errors below reveal the schema.
     for (const { key } of puts) {
       const result = this.#store.auth.checkRange(
@@ -145,6 +151,7 @@ export class Schemas {
       parsed.set(id, schema instanceof PrefixSchema ? schema : null)
     }
     const [schema, name] = [parsed.get(id), textOf(key.subarray(prefix.length))]
+    if (value === null) return schema ? Errors.invalidValue(quote(key), NO_INCREMENT) : null
     // A field that has been retired since must not block a rollback.
     if (isRestored && schema?.ignoresOthers && !schema.fields.has(name)) return null
     const issue = schema?.check(name, value, budget)
@@ -160,6 +167,7 @@ export class Schemas {
     if (prefix.length > MAX_SCHEMA_PREFIX_BYTES)
       return fail(`its prefix is longer than ${MAX_SCHEMA_PREFIX_BYTES} bytes`)
     if (lease !== NO_LEASE) return fail('it cannot have a lease')
+    if (value === null) return fail('it cannot be incremented')
     const schema = ignoreValue ? null : parseSchema(value, budget)
     return schema instanceof SchemaError ? fail(schema.message) : null
   }

@@ -81,7 +81,7 @@ export class CallDispatcher {
       whenMemoryAvailable: (call, reply, build) => this.#whenMemoryAvailable(call, reply, build),
     }
     this.#readCalls = new ReadCalls(engine, ports.clock, context)
-    this.#writeCalls = new WriteCalls(engine, ports.clock, context)
+    this.#writeCalls = new WriteCalls(engine, ports, context)
     this.#authCalls = new AuthCalls(engine, ports, context)
     this.#maintenance = new Maintenance(engine, context)
     this.#clusterCalls = new ClusterCalls(engine, ports, context)
@@ -106,6 +106,7 @@ export class CallDispatcher {
   /** Handles one call within a turn. `send` is called once, in this turn or a later one. */
   handle(incoming: quorate.member.ICall, send: Reply): void {
     this.#engine.sleeper.evictionGuard.onRequest()
+    if (incoming.method === Method.INCREMENT_TXN) incoming.method = Method.TXN
     const call = this.#meter.onCall(incoming)
     const { access } = this.#engine
     // Resolve the user first, because the call may invalidate its own token. If this member has not

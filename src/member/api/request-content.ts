@@ -99,6 +99,8 @@ function opContent(op: RequestOp): Content {
       return [2, op.key, op.value, op.lease, op.prevKv, op.ignoreValue, op.ignoreLease]
     case 'deleteRange':
       return [3, op.key, op.rangeEnd, op.prevKv]
+    case 'increment':
+      return [110, op.key, op.by, op.min ?? null, op.max ?? null, op.ttl]
     case 'txn': {
       const compare = op.compare.map((c) => [c.result, c.target, c.key, c.rangeEnd, c.operand])
       return [4, compare, op.success.map(opContent), op.failure.map(opContent)]

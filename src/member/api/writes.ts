@@ -4,11 +4,18 @@ import { ANONYMOUS_PRINCIPAL, AuthResult, type Principal } from '../../auth/inde
 import { Errors, type EtcdError } from '../../errors/index.ts'
 import { accountOf } from '../../etcd/call-account.ts'
 import { MAX_APPLY_LAG, MAX_SCAN_ROWS, MAX_USER_KEY_BYTES } from '../../limits.ts'
-import { type RecentEntry, resultToError, shapeOf, type WriteShape } from '../../mvcc/index.ts'
-import type { Clock } from '../../ports.ts'
+import {
+  incrementsOf,
+  type RecentEntry,
+  resultToError,
+  shapeOf,
+  type WriteShape,
+} from '../../mvcc/index.ts'
+import type { Clock, Random } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
-import { logIndex, type RequestId } from '../../types.ts'
+import { leaseId, logIndex, type RequestId } from '../../types.ts'
+import { INCREMENT_FORMAT } from '../../version.ts'
 import { permitsRequest } from '../access/permissions.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
@@ -19,7 +26,7 @@ import {
   isStateRequest,
   type RolloutRequest,
 } from '../storage/log-entry.ts'
-import { requireRequestId } from '../turn/ids.ts'
+import { mintId, requireRequestId } from '../turn/ids.ts'
 import { errorResponse, type Reply, replyOnError } from '../turn/reply.ts'
 import { rateLimitedResponse } from './admission.ts'
 import type { IncomingCall } from './call-meter.ts'
@@ -39,11 +46,13 @@ interface WriteProgress {
 export class WriteCalls {
   readonly #engine: Engine
   readonly #clock: Clock
+  readonly #random: Random
   readonly #context: HandlerContext
 
-  constructor(engine: Engine, clock: Clock, context: HandlerContext) {
+  constructor(engine: Engine, ports: { clock: Clock; random: Random }, context: HandlerContext) {
     this.#engine = engine
-    this.#clock = clock
+    this.#clock = ports.clock
+    this.#random = ports.random
     this.#context = context
   }
 
@@ -63,14 +72,14 @@ export class WriteCalls {
     // A caller that is logging in has no identity yet.
     const principal = method === Method.AUTHENTICATE ? null : engine.access.identify(call)
     const id = requireRequestId(call)
-    const request = this.#withTime(decodeWrite(method, body))
+    const request = this.#withGrants(decodeWrite(method, body))
     const recent = engine.store.recent(id)
     // A retry of an applied request does not count against the quota.
     if (recent === null && engine.quota.rejectIfFull(request, reply)) return
     const denial = checkPermission(engine, call, id, principal, request)
     const isDuplicate = recent !== null || engine.writes.get(id) !== undefined
     const account = accountOf(call)
-    let rejection = denial
+    let rejection = denial ?? checkFormat(engine, request)
     if (rejection === null && !isDuplicate && isRolloutRequest(request))
       rejection = checkRollout(engine, request, account.name, principal)
     if (rejection === null && !isDuplicate && !isStateRequest(request)) {
@@ -179,10 +188,19 @@ export class WriteCalls {
     return sentAt === 0 ? 0 : Math.abs(this.#clock.now() - sentAt)
   }
 
-  /** Stamps a lease grant with the current time, because apply must not read the clock. */
-  #withTime(request: EntryRequest): EntryRequest {
-    return request.kind === 'leaseGrant' ? { ...request, time: this.#clock.now() } : request
+  /** Adds what a request needs to grant leases, because apply has no clock and no randomness. */
+  #withGrants(request: EntryRequest): EntryRequest {
+    if (request.kind === 'leaseGrant') return { ...request, time: this.#clock.now() }
+    if (request.kind !== 'txn' || !incrementsOf(request).some(({ ttl }) => ttl > 0)) return request
+    // With 62 bits, the IDs that follow it are also positive.
+    const firstId = leaseId((mintId(this.#random) >> 2n) + 1n)
+    return { ...request, grants: { firstId, time: this.#clock.now() } }
   }
+}
+
+function checkFormat({ flags }: Engine, request: EntryRequest): EtcdError | null {
+  if (flags.format >= INCREMENT_FORMAT || request.kind !== 'txn') return null
+  return incrementsOf(request).length > 0 ? Errors.upgradeNotFinalized() : null
 }
 
 /**

@@ -3,7 +3,7 @@
  * proposed, and at apply time while the NOSPACE alarm is active.
  */
 import { MAX_ROLLBACK_BYTES } from '../../limits.ts'
-import type { RequestOp, WriteRequest } from '../../mvcc/index.ts'
+import { COUNTER_BYTES, type RequestOp, type WriteRequest } from '../../mvcc/index.ts'
 import type { EntryRequest } from '../storage/log-entry.ts'
 
 /** etcd's estimates for a lease, and for the overhead of a key-value pair. */
@@ -11,7 +11,9 @@ const LEASE_BYTES = 64
 const KEY_BYTES = 256
 
 function estimateOpCost(op: RequestOp): number {
-  return op.kind === 'put' || op.kind === 'txn' ? estimateCost(op) : 0
+  if (op.kind === 'increment')
+    return KEY_BYTES + op.key.length + COUNTER_BYTES + (op.ttl > 0 ? LEASE_BYTES : 0)
+  return op.kind === 'range' || op.kind === 'empty' ? 0 : estimateCost(op)
 }
 
 /** Returns the number of bytes that a request may add, or 0 if it cannot grow the database. */

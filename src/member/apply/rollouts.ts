@@ -291,8 +291,8 @@ export class Rollouts {
     const visit = (op: WriteRequest | RequestOp): void => {
       this.#work += 1 / LOOKUPS_PER_ROW
       if (op.kind === 'txn') for (const nested of [...op.success, ...op.failure]) visit(nested)
-      if (op.kind !== 'put' && op.kind !== 'deleteRange' && op.kind !== 'rollback') return
-      const { start, end } = spanOf(op.key, op.kind === 'put' ? EMPTY : op.rangeEnd)
+      if (op.kind === 'range' || !('key' in op)) return
+      const { start, end } = spanOf(op.key, 'rangeEnd' in op ? op.rangeEnd : EMPTY)
       isCovered.fill(1, locate(keys, start).index, end ? locate(keys, end).index : keys.length)
     }
     for (const op of writes) visit(op)

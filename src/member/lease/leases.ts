@@ -163,6 +163,7 @@ export class Leases {
   ): void {
     const { counters } = this.#host
     const done = outcome.error === null
+    for (const { granted } of outcome.ops) if (granted) this.#onGranted(granted, index)
     if (request.kind === 'leaseGrant' && done) this.#onGranted(request.id, index)
     else if (request.kind === 'leaseRevoke') {
       const revoke = { ...request, request: requestId }

@@ -2,7 +2,7 @@
  * Decides which unapplied log entries a keepalive has to wait for. See "What a keepalive waits for"
  * in docs/internals/leases.md.
  */
-import { type LeaseId, type LogIndex, logIndex } from '../../types.ts'
+import { type LeaseId, type LogIndex, logIndex, NO_LEASE } from '../../types.ts'
 import type { LoggedLeaseChange } from '../apply/backlog.ts'
 import type { LeaseHost } from './role.ts'
 
@@ -54,6 +54,9 @@ export class UnappliedChanges {
     const { lastCommitted, readable } = this.#host.applier
     // With one-round commits, a follower may have acknowledged entries that are not examined yet.
     if (readIndex > lastCommitted) return true
+    // An increment may grant any ID that is not in use.
+    if (id !== NO_LEASE && this.mayAffect(NO_LEASE, readIndex) && this.#grantOf(id) === null)
+      return true
     const lease = this.#leases.get(id)
     if (lease === undefined) return false
     return lease.changes.some((change) => {

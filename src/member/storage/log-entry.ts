@@ -30,14 +30,16 @@ import { decodeSetCacheLifetime } from '../../etcd/settle.ts'
 import { requestIdOf } from '../../mvcc/model/keys.ts'
 import type { RequestOp, Stamp, WriteRequest } from '../../mvcc/model/types.ts'
 import { quorate } from '../../proto/generated/member.js'
-import { toNumber } from '../../proto/int64.ts'
+import { fromU64, toNumber, toU64 } from '../../proto/int64.ts'
 import { decodeMessage } from '../../proto/wire.ts'
 import {
   authRevision,
   type LogIndex,
+  leaseId,
   logIndex,
   type MemberId,
   memberId,
+  NO_LEASE,
   type RequestId,
 } from '../../types.ts'
 import { NO_COUNT_FORMAT, ROLLOUT_FORMAT, ROLLOUT_RULES_FORMAT } from '../../version.ts'
@@ -165,6 +167,10 @@ export function encodeEntry(p: Proposal, { retry, since }: RetryInfo, format: nu
         format < NO_COUNT_FORMAT && p.request?.kind === 'txn' && hasNoCount(p.request)
           ? encodeTxnRequest(p.request)
           : p.body
+      if (p.request?.kind === 'txn' && p.request.grants !== undefined) {
+        wire.firstLease = fromU64(p.request.grants.firstId)
+        wire.time = p.request.grants.time
+      }
       break
     case Method.ROLLBACK:
       wire.rollback = p.body
@@ -234,10 +240,12 @@ export function decodeEntry(data: Uint8Array, format: number): LoggedRequest {
 
 /**
  * Decodes the request of a log entry if it grants or revokes a lease. For any other entry, it
- * returns null without decoding the request.
+ * returns null without decoding the request. The grants of increments appear as one grant of
+ * NO_LEASE, because only apply determines their IDs.
  */
 export function decodeLeaseChange(data: Uint8Array): LeaseChange | null {
   const wire = quorate.member.LogEntry.decode(data)
+  if (toNumber(wire.firstLease) !== 0) return { kind: 'leaseGrant', id: NO_LEASE, ttl: 0 }
   return wire.leaseGrant || wire.leaseRevoke ? (decodeRequest(wire) as LeaseChange) : null
 }
 
@@ -247,8 +255,11 @@ function decodeRequest(e: quorate.member.LogEntry): EntryRequest {
       return decodePut(e.put ?? EMPTY)
     case 'deleteRange':
       return decodeDeleteRange(e.deleteRange ?? EMPTY)
-    case 'txn':
-      return decodeTxn(e.txn ?? EMPTY)
+    case 'txn': {
+      const request = decodeTxn(e.txn ?? EMPTY)
+      const grants = { firstId: leaseId(toU64(e.firstLease)), time: toNumber(e.time) }
+      return grants.firstId === NO_LEASE ? request : { ...request, grants }
+    }
     case 'rollback': {
       let request = decodeRollback(e.rollback ?? EMPTY)
       if (e.version < ROLLOUT_RULES_FORMAT) request = { ...request, restoresResults: true }

@@ -146,10 +146,11 @@ export class Counters {
       }
       case 'txn': {
         const leaves = leafOps(request, outcome.branches)
-        for (const op of leaves) {
+        for (const [i, op] of leaves.entries()) {
           if (op.kind === 'put') this.#put(op)
           else if (op.kind === 'range') this.ranges++
-          else this.deletes++
+          else if (op.kind === 'deleteRange') this.deletes++
+          else this.#put({ key: op.key, value: String(outcome.ops[i]?.value) })
         }
         if (leaves.length > 1) this.txns++
       }
@@ -169,7 +170,7 @@ export class Counters {
     if (ranges > 1) this.txns++
   }
 
-  #put({ key, value }: { readonly key: Uint8Array; readonly value: Uint8Array }): void {
+  #put({ key, value }: { readonly key: Uint8Array; readonly value: Uint8Array | string }): void {
     this.puts++
     this.putBytes += key.length + value.length
   }

@@ -16,6 +16,9 @@ export const Result = {
   RolloutNotRunning: 10,
   RolloutConflict: 11,
   TooManyRollouts: 12,
+  CounterOutOfBounds: 13,
+  CounterOverflow: 14,
+  NotAnInteger: 15,
   NoSpace: 20,
   Corrupt: 21,
   // 100 to 199 are reserved for auth (src/auth/results.ts).
@@ -51,6 +54,12 @@ export function resultToError(result: number): EtcdError | null {
       return Errors.rolloutConflict()
     case Result.TooManyRollouts:
       return Errors.tooManyRollouts()
+    case Result.CounterOutOfBounds:
+      return Errors.counterOutOfBounds()
+    case Result.CounterOverflow:
+      return Errors.counterOverflow()
+    case Result.NotAnInteger:
+      return Errors.notAnInteger()
     case Result.NoSpace:
       return Errors.noSpace()
     case Result.Corrupt:

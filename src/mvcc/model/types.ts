@@ -74,6 +74,17 @@ export interface DeleteRangeRequest extends WithMessage {
   readonly prevKv: boolean
 }
 
+/** Adds to a key whose value is a decimal 64-bit integer. It only occurs in a transaction. */
+export interface IncrementRequest {
+  readonly kind: 'increment'
+  readonly key: Uint8Array
+  readonly by: bigint
+  readonly min?: bigint
+  readonly max?: bigint
+  /** If not 0, a key that the increment creates gets a fixed lease of this many seconds. */
+  readonly ttl: number
+}
+
 /**
  * A compare stores its result and target as raw numbers. etcd does not reject unknown values here,
  * and lets them fall through its switch statements.
@@ -98,6 +109,7 @@ export type RequestOp =
   | RangeRequest
   | PutRequest
   | DeleteRangeRequest
+  | IncrementRequest
   | TxnRequest
   | { readonly kind: 'empty' }
 
@@ -106,6 +118,11 @@ export interface TxnRequest extends WithMessage {
   readonly compare: readonly Compare[]
   readonly success: readonly RequestOp[]
   readonly failure: readonly RequestOp[]
+  /**
+   * The proposer sets this on the outermost transaction if an increment has a TTL. The leases get
+   * unused IDs from `firstId` up, and start at `time`, in milliseconds since the epoch.
+   */
+  readonly grants?: { readonly firstId: LeaseId; readonly time: number }
 }
 
 /** Restores a range to its content at `revision`. */
@@ -195,13 +212,24 @@ export interface DeleteRangeResponse {
   readonly prevKvs: readonly KeyValue[]
 }
 
+interface IncrementResponse {
+  readonly kind: 'increment'
+  readonly value: bigint
+}
+
 export interface TxnResponse {
   readonly kind: 'txn'
   readonly succeeded: boolean
   readonly responses: readonly OpResponse[]
 }
 
-export type OpResponse = (RangeResponse | PutResponse | DeleteRangeResponse | TxnResponse) & {
+export type OpResponse = (
+  | RangeResponse
+  | PutResponse
+  | DeleteRangeResponse
+  | IncrementResponse
+  | TxnResponse
+) & {
   /** The revision in the nested header, or null if etcd leaves that header empty. */
   readonly headerRevision: Revision | null
 }
@@ -320,6 +348,10 @@ export interface OpOutcome {
   readonly sub: number
   /** The number of keys that the operation changed. */
   readonly changed: number
+  /** The result of an increment. */
+  readonly value?: bigint
+  /** The lease that an increment has granted. Absent if that was before a restart or a retry. */
+  readonly granted?: LeaseId
 }
 
 /** A record in the deduplication window, used to respond to a retried request. */

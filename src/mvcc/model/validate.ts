@@ -3,8 +3,9 @@
  * faults, the order of the checks decides its error, which must be the one that etcd returns.
  */
 import { isUtf8 } from '../../base/bytes.ts'
-import { Errors } from '../../errors/index.ts'
+import { Errors, invalidArgument } from '../../errors/index.ts'
 import {
+  MAX_LEASE_TTL,
   MAX_NESTED_OPS,
   MAX_REQUEST_BYTES,
   MAX_REVISION_MESSAGE_BYTES,
@@ -13,7 +14,14 @@ import {
 import { NO_LEASE } from '../../types.ts'
 import { DeleteSet } from './delete-set.ts'
 import { byteString } from './keys.ts'
-import type { PutRequest, RangeRequest, RequestOp, TxnRequest, WriteRequest } from './types.ts'
+import type {
+  IncrementRequest,
+  PutRequest,
+  RangeRequest,
+  RequestOp,
+  TxnRequest,
+  WriteRequest,
+} from './types.ts'
 
 /** Limits that `quorate etcd` sets once at startup: --max-txn-ops and --max-request-bytes. */
 export const bounds = { txnOps: MAX_TXN_OPS, requestBytes: MAX_REQUEST_BYTES }
@@ -64,7 +72,16 @@ function checkLeaf(op: Exclude<RequestOp, TxnRequest>): void {
   if (op.kind === 'empty') throw Errors.keyNotFound()
   if (op.kind === 'range') checkRange(op)
   else if (op.kind === 'put') checkPut(op)
+  else if (op.kind === 'increment') checkIncrement(op)
   else checkKey(op.key)
+}
+
+function checkIncrement({ key, min, max, ttl }: IncrementRequest): void {
+  checkKey(key)
+  if (min !== undefined && max !== undefined && min > max)
+    throw invalidArgument(`an increment's min (${min}) must not exceed its max (${max})`)
+  if (ttl < 0) throw invalidArgument("an increment's ttl must not be negative")
+  if (ttl > MAX_LEASE_TTL) throw Errors.leaseTTLTooLarge()
 }
 
 function checkKey(key: Uint8Array): void {
@@ -84,18 +101,20 @@ function checkPut(r: PutRequest): void {
 }
 
 /**
- * Checks each part of a transaction, in the order of the request, and three limits:
+ * Checks each part of a transaction, in the order of the request, and four limits:
  * - The width of a transaction: its longest list, plus the width of the one that contains it.
  * - The total number of compares and operations.
  * - The total number of range compares. Each scans its range, and blocks writes while it runs.
+ * - The total number of increments with a TTL. The expiry of each takes a log entry.
  */
 function checkTxn(root: TxnRequest): void {
-  const total = { parts: 0, ranges: 0 }
+  const total = { parts: 0, ranges: 0, grants: 0 }
   const pending: [op: RequestOp, outerWidth: number][] = [[root, 0]]
   for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
     const [op, outerWidth] = next
     if (op.kind !== 'txn') {
       checkLeaf(op)
+      if (op.kind === 'increment' && op.ttl > 0) total.grants++
       continue
     }
     const { compare, success, failure } = op
@@ -108,8 +127,8 @@ function checkTxn(root: TxnRequest): void {
     }
     for (const inner of [...success, ...failure].reverse()) pending.push([inner, width])
   }
-  if (total.parts > Math.max(MAX_NESTED_OPS, 3 * bounds.txnOps) || total.ranges > bounds.txnOps)
-    throw Errors.tooManyOps()
+  if (total.parts > Math.max(MAX_NESTED_OPS, 3 * bounds.txnOps)) throw Errors.tooManyOps()
+  if (Math.max(total.ranges, total.grants) > bounds.txnOps) throw Errors.tooManyOps()
 }
 
 /** The keys that a list of operations may write, in any of its nested branches. */
@@ -119,7 +138,7 @@ interface Writes {
 }
 
 /** A put is compared only with the writes that sort before it, so deletes come first. */
-const OVERLAP_ORDER = { deleteRange: 0, txn: 1, put: 2, range: 2, empty: 2 } as const
+const OVERLAP_ORDER = { deleteRange: 0, txn: 1, put: 2, increment: 2, range: 2, empty: 2 } as const
 
 /**
  * Rejects a transaction if any execution path puts the same key twice, or both puts and deletes it.
@@ -136,7 +155,7 @@ function checkOverlap(ops: readonly RequestOp[]): Writes {
     for (const key of keys) puts.add(key)
   }
   for (const op of ops.toSorted((a, b) => OVERLAP_ORDER[a.kind] - OVERLAP_ORDER[b.kind])) {
-    if (op.kind === 'put') claim([byteString(op.key)])
+    if (op.kind === 'put' || op.kind === 'increment') claim([byteString(op.key)])
     else if (op.kind === 'deleteRange') deletes.add(op.key, op.rangeEnd)
     else if (op.kind === 'txn') {
       const branches = [op.success, op.failure].map(checkOverlap)
@@ -145,6 +164,12 @@ function checkOverlap(ops: readonly RequestOp[]): Writes {
     }
   }
   return { puts, deletes }
+}
+
+/** Returns the increments in all branches. */
+export function incrementsOf(op: RequestOp): IncrementRequest[] {
+  if (op.kind === 'txn') return [...op.success, ...op.failure].flatMap(incrementsOf)
+  return op.kind === 'increment' ? [op] : []
 }
 
 /**

@@ -19,12 +19,16 @@ import type { StoreState } from '../state/store-state.ts'
 import { BYTES_PER_ROW, costOf, type Work, WorkJob } from '../state/work.ts'
 import { type Budget, rowLimit, Scan } from '../tables/scan.ts'
 import { afterRevision } from '../tables/versions.ts'
+import { COUNTER_BYTES } from './increment.ts'
 import { KeyBounds } from './key-bounds.ts'
 import { isSizeDecisive } from './plan.ts'
 import { planRollback, RESULT_SPAN } from './rollback.ts'
 
 /** A larger exempt scan counts as MAX_SCAN_ROWS, so that measuring it takes only one slice. */
 const MEASURED_EXEMPT_ROWS = SLICE_ROWS / 2
+
+/** What a lease that an increment grants counts as. It includes the entry that expires it. */
+const GRANT_OPERATIONS = 16
 
 /** A part of a write whose cost depends on the stored data, and not on the request's size. */
 type WriteScan =
@@ -98,11 +102,13 @@ function addToShape(shape: WriteShape, op: WriteRequest | RequestOp): void {
   shape.operations++
   switch (op.kind) {
     case 'put':
-      shape.longestKey = Math.max(shape.longestKey, op.key.length)
-      shape.putsRolloutKey ||= rolloutKeyName(op.key) !== null || inSpan(op.key, RESULT_SPAN)
-      shape.addedRows += 1 + (op.key.length + op.value.length) / BYTES_PER_ROW
-      shape.addedKeys.add(op.key)
+      addPut(shape, op.key, op.value.length)
       if (op.ignoreValue) limited.push({ kind: 'values', span: spanOf(op.key, EMPTY) })
+      return
+    case 'increment':
+      addPut(shape, op.key, COUNTER_BYTES)
+      // It also reads the key.
+      shape.operations += op.ttl > 0 ? GRANT_OPERATIONS : 1
       return
     case 'deleteRange':
       if (op.rangeEnd.length > 0)
@@ -125,7 +131,17 @@ function addToShape(shape: WriteShape, op: WriteRequest | RequestOp): void {
       }
       for (const nested of op.success) addToShape(shape, nested)
       for (const nested of op.failure) addToShape(shape, nested)
+      return
+    default:
+      op.kind satisfies 'range' | 'empty' | 'compaction' | 'leaseGrant' | 'auth'
   }
+}
+
+function addPut(shape: WriteShape, key: Uint8Array, valueBytes: number): void {
+  shape.longestKey = Math.max(shape.longestKey, key.length)
+  shape.putsRolloutKey ||= rolloutKeyName(key) !== null || inSpan(key, RESULT_SPAN)
+  shape.addedRows += 1 + (key.length + valueBytes) / BYTES_PER_ROW
+  shape.addedKeys.add(key)
 }
 
 /** Runs a write's scans at the current revision, without changing anything, and counts the work. */

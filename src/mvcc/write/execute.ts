@@ -2,13 +2,14 @@
 
 import { successor } from '../../base/bytes.ts'
 import { failInvariant } from '../../base/invariant.ts'
-import { detachAll, findLease, listKeys } from '../../lease/index.ts'
-import { MAX_REVISION, NO_LEASE, preceding } from '../../types.ts'
+import { detachAll, findLease, insertLease, listKeys } from '../../lease/index.ts'
+import { type LeaseId, leaseId, MAX_REVISION, NO_LEASE, preceding } from '../../types.ts'
 import { type Span, spanOf } from '../model/keys.ts'
 import { QUERY_ROWS } from '../model/limits.ts'
 import { Result } from '../model/results.ts'
 import type {
   DeleteRangeRequest,
+  IncrementRequest,
   LeaseRevokeRequest,
   OpOutcome,
   PutRequest,
@@ -22,6 +23,7 @@ import type { KeyState } from '../tables/key-pages.ts'
 import type { JobState } from '../tables/meta.ts'
 import { type Budget, NewestScan, rowLimit } from '../tables/scan.ts'
 import { afterRevision } from '../tables/versions.ts'
+import { planIncrements } from './increment.ts'
 import { checkLeaves, checkPutPreconditions, chooseBranches, type LeafOp, leafOps } from './plan.ts'
 import { planRollback } from './rollback.ts'
 
@@ -66,17 +68,25 @@ const DELETE_PAGE = 1024
  */
 const TOMBSTONES_PER_ROW = 4
 const SCANNED_PER_ROW = 8
+/** A lease, its index entry and its key. */
+const GRANT_ROWS = 3
 const NO_BRANCH: readonly boolean[] = []
+const encoder = new TextEncoder()
 const NO_KEY = new Uint8Array(0)
 
 function rejected(result: Result): ExecutionResult {
   return { result, branches: NO_BRANCH, ops: [] }
 }
 
-function done(branches: readonly boolean[], changed: readonly number[]): ExecutionResult {
+/** `details` has the other fields of each operation's outcome. */
+function done(
+  branches: readonly boolean[],
+  changed: readonly number[],
+  details: readonly Partial<OpOutcome>[] = [],
+): ExecutionResult {
   let sub = 0
-  const ops = changed.map((n) => {
-    const op = { sub, changed: n }
+  const ops = changed.map((n, i) => {
+    const op = { ...details[i], sub, changed: n }
     sub += n
     return op
   })
@@ -101,7 +111,7 @@ export function* execute(x: Execution, request: KeyRequest, budget: Budget): Wor
     else if (newest !== null && isLive(newest))
       yield* removeSpan(x, spanOf(op.key, NO_KEY), job.changed.length, budget)
   }
-  return done(executed.branches, job.changed)
+  return done(executed.branches, job.changed, executed.ops)
 }
 
 function* executeRequest(x: Execution, request: KeyRequest, budget: Budget): Work<ExecutionResult> {
@@ -138,8 +148,52 @@ function* executeTxn(x: Execution, request: TxnRequest, budget: Budget): Work<Ex
     const result = checkLeaves(store, leaves, before, current)
     if (result !== Result.Ok) return rejected(result)
   }
-  yield* executeLeaves(x, leaves, budget)
-  return done(branches, job.changed)
+  const sums = yield* planIncrements(store, leaves, before, budget)
+  if (typeof sums === 'number') {
+    if (x.resumed) failInvariant('a transaction that has changed keys cannot be rejected')
+    return rejected(sums)
+  }
+  const details: Partial<OpOutcome>[] = []
+  for (const [i, value] of sums) details[i] = { value }
+  for (const [i, op] of remaining(x, leaves)) {
+    if (isExhausted(budget)) yield
+    if (op.kind === 'increment') {
+      const value = sums.get(i) ?? failInvariant('every increment must be planned')
+      const granted = increment(x, op, value, request, budget)
+      if (granted !== NO_LEASE) details[i] = { value, granted }
+    } else yield* executeLeaf(x, op, i, budget)
+  }
+  return done(branches, job.changed, details)
+}
+
+/** Puts the result of an increment. Returns the lease that it has granted, if any. */
+function increment(
+  x: Execution,
+  { key, ttl }: IncrementRequest,
+  sum: bigint,
+  { grants }: TxnRequest,
+  budget: Budget,
+): LeaseId {
+  const { store, job } = x
+  const newest = store.versions.newest(key)
+  const exists = newest !== null && isLive(newest)
+  let lease = NO_LEASE
+  if (!exists && ttl > 0) {
+    const { firstId, time } = grants ?? failInvariant('the proposer must choose the lease IDs')
+    lease = leaseId(firstId + BigInt(job.op))
+    while (findLease(store.sql, lease) !== null) lease = leaseId(lease + 1n)
+    insertLease(store.sql, {
+      id: lease,
+      ttl,
+      index: job.index,
+      due: time + ttl * 1000,
+      fixed: true,
+    })
+    budget.rows -= GRANT_ROWS
+  }
+  const options = { prevKv: false, ignoreValue: false, ignoreLease: exists }
+  put(x, { kind: 'put', key, value: encoder.encode(`${sum}`), lease, ...options }, job.op, budget)
+  return lease
 }
 
 /** After a restart, the plan is the same as before, because it ignores the unfinished revision. */
@@ -149,23 +203,31 @@ function* rollBack(x: Execution, request: RollbackRequest, budget: Budget): Work
     if (x.resumed) failInvariant('a rollback that has changed keys cannot be rejected')
     return rejected(plan.result)
   }
-  yield* executeLeaves(x, plan.ops, budget)
+  for (const [i, op] of remaining(x, plan.ops)) {
+    if (isExhausted(budget)) yield
+    yield* executeLeaf(x, op, i, budget)
+  }
   return done(NO_BRANCH, x.job.changed)
 }
 
-function* executeLeaves(x: Execution, leaves: readonly LeafOp[], budget: Budget): Work<void> {
-  const { store, job } = x
+/** Returns the operations that have not finished, with their positions, and prefetches keys. */
+function remaining<Op extends LeafOp>({ store, job }: Execution, leaves: readonly Op[]) {
   store.versions.prefetch(leaves.flatMap((op) => (op.kind === 'put' ? [op.key] : [])))
-  for (let i = job.op; i < leaves.length; i++) {
-    const op = leaves[i]
-    if (isExhausted(budget)) yield
-    if (op?.kind === 'put') put(x, op, i, budget)
-    else if (op?.kind === 'deleteRange')
-      yield* removeSpan(x, spanOf(op.key, op.rangeEnd), i, budget)
-    else {
-      beginOp(job, i)
-      endOp(job)
-    }
+  return [...leaves.entries()].slice(job.op)
+}
+
+function* executeLeaf(
+  x: Execution,
+  op: Exclude<LeafOp, IncrementRequest>,
+  i: number,
+  budget: Budget,
+): Work<void> {
+  if (op.kind === 'put') put(x, op, i, budget)
+  else if (op.kind === 'deleteRange') yield* removeSpan(x, spanOf(op.key, op.rangeEnd), i, budget)
+  else {
+    op.kind satisfies 'range'
+    beginOp(x.job, i)
+    endOp(x.job)
   }
 }
 

@@ -1,7 +1,7 @@
 /**
  * Plans a transaction before executing any of it. First, all compares, including those in nested
  * transactions, are evaluated against the state before the transaction. Then etcd's checks run on
- * the chosen branches. Once these checks pass, execution cannot fail.
+ * the chosen branches. Once they and `planIncrements` pass, execution cannot fail.
  */
 
 import { compareBytes, EMPTY } from '../../base/bytes.ts'
@@ -10,13 +10,7 @@ import { NO_LEASE, type Revision } from '../../types.ts'
 import { spanOf } from '../model/keys.ts'
 import { QUERY_ROWS } from '../model/limits.ts'
 import { Result } from '../model/results.ts'
-import type {
-  Compare,
-  DeleteRangeRequest,
-  PutRequest,
-  RangeRequest,
-  TxnRequest,
-} from '../model/types.ts'
+import type { Compare, PutRequest, RangeRequest, RequestOp, TxnRequest } from '../model/types.ts'
 import { CompareResult, CompareTarget } from '../model/types.ts'
 import type { Version } from '../model/version.ts'
 import type { StoreState } from '../state/store-state.ts'
@@ -25,7 +19,7 @@ import { type Budget, Scan } from '../tables/scan.ts'
 import { isVisibleAt, type ReadPoint } from '../tables/versions.ts'
 
 /** An operation other than a nested transaction or an empty one. */
-export type LeafOp = RangeRequest | PutRequest | DeleteRangeRequest
+export type LeafOp = Exclude<RequestOp, { kind: 'txn' | 'empty' }>
 
 /** Returns whether each transaction that runs succeeds at `at`, in the order of the request. */
 export function* chooseBranches(

@@ -4,6 +4,7 @@
  * history at the exact point where the operation ran.
  */
 import { issuesToken } from '../../auth/index.ts'
+import { failInvariant } from '../../base/invariant.ts'
 import { Errors, EtcdError } from '../../errors/index.ts'
 import { lower, preceding, type Revision, revision } from '../../types.ts'
 import { spanOf } from '../model/keys.ts'
@@ -32,6 +33,7 @@ import type { StoreState } from '../state/store-state.ts'
 import { type ResponseSize, type Work, WorkJob } from '../state/work.ts'
 import { type Budget, Scan } from '../tables/scan.ts'
 import { afterRevision, beforeChange, type ReadPoint } from '../tables/versions.ts'
+import { planIncrements } from './increment.ts'
 import { checkLeaves, chooseBranches, type LeafOp, leafOps } from './plan.ts'
 import { chargePlan, planRollback } from './rollback.ts'
 
@@ -112,7 +114,10 @@ function* buildTxnResponse(
       responses.push({ ...(yield* buildPutResponse(s, op, opOutcome)), headerRevision })
     else if (op.kind === 'deleteRange')
       responses.push({ ...(yield* buildDeleteResponse(s, op, opOutcome)), headerRevision })
-    else
+    else if (op.kind === 'increment') {
+      const value = opOutcome.value ?? failInvariant('an applied increment must have a result')
+      responses.push({ kind: 'increment', value, headerRevision })
+    } else
       responses.push({
         ...(yield* buildRangeResponse(s, op, opOutcome)),
         headerRevision: nestedRevision(s.outcome, opOutcome.sub),
@@ -178,7 +183,7 @@ function lowestRead(request: WriteRequest, outcome: ApplyOutcome): Revision | nu
  */
 function revisionReadBy(op: LeafOp, before: Revision): Revision | null {
   if (op.kind === 'range') return op.revision > 0 ? revision(op.revision) : before
-  return op.prevKv ? before : null
+  return op.kind !== 'increment' && op.prevKv ? before : null
 }
 
 export function responseJob(
@@ -276,7 +281,11 @@ export function recoverJob(
           return { outcome: { ...base, ops: yield* replay(store, [request], recent, budget) } }
         case 'txn': {
           const branches = yield* chooseBranches(store, request, afterRevision(before), budget)
-          const ops = yield* replay(store, leafOps(request, branches), recent, budget)
+          const leaves = leafOps(request, branches)
+          const sums = yield* planIncrements(store, leaves, afterRevision(before), budget)
+          if (typeof sums === 'number') return { outcome: null }
+          const ops = yield* replay(store, leaves, recent, budget)
+          for (const [i, value] of sums) ops[i] = { ...NO_OP, ...ops[i], value }
           return { outcome: { ...base, branches, ops } }
         }
         case 'auth': {
@@ -305,7 +314,7 @@ function* replay(
   const ops: OpOutcome[] = []
   let sub = 0
   for (const op of leaves) {
-    let changed = op.kind === 'put' ? 1 : 0
+    let changed = op.kind === 'put' || op.kind === 'increment' ? 1 : 0
     if (op.kind === 'deleteRange' && recent.wrote) {
       changed = yield* countKeys(store, op, beforeChange(recent.revision, sub), budget)
     }

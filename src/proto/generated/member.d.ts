@@ -258,7 +258,10 @@ export namespace quorate {
             REPORT_ROLLOUT = 295,
 
             /** STEP_ROLLOUT value */
-            STEP_ROLLOUT = 296
+            STEP_ROLLOUT = 296,
+
+            /** INCREMENT_TXN value */
+            INCREMENT_TXN = 300
         }
 
         /**
@@ -6830,6 +6833,9 @@ export namespace quorate {
             /** LogEntry granted. */
             granted: (number|Long);
 
+            /** LogEntry firstLease. */
+            firstLease: (number|Long);
+
             /** LogEntry user. */
             user: string;
 
@@ -6926,6 +6932,9 @@ export namespace quorate {
                 /** LogEntry granted */
                 granted?: (number|Long|null);
 
+                /** LogEntry firstLease */
+                firstLease?: (number|Long|null);
+
                 /** LogEntry user */
                 user?: (string|null);
 
@@ -6962,6 +6971,7 @@ export namespace quorate {
               stepRollout?: Uint8Array|null;
               time?: number|Long|null;
               granted?: number|Long|null;
+              firstLease?: number|Long|null;
               user?: string|null;
               authRevision?: number|Long|null;
               $unknowns?: Uint8Array[];

@@ -114,6 +114,7 @@ export const quorate = $root.quorate = (() => {
          * @property {number} GET_ROLLOUT=294 GET_ROLLOUT value
          * @property {number} REPORT_ROLLOUT=295 REPORT_ROLLOUT value
          * @property {number} STEP_ROLLOUT=296 STEP_ROLLOUT value
+         * @property {number} INCREMENT_TXN=300 INCREMENT_TXN value
          */
         member.Method = (function() {
             const valuesById = $Object.create(null), values = $Object.create(valuesById);
@@ -200,6 +201,7 @@ export const quorate = $root.quorate = (() => {
             values[valuesById[294] = "GET_ROLLOUT"] = 294;
             values[valuesById[295] = "REPORT_ROLLOUT"] = 295;
             values[valuesById[296] = "STEP_ROLLOUT"] = 296;
+            values[valuesById[300] = "INCREMENT_TXN"] = 300;
             return values;
         })();
 
@@ -17614,6 +17616,7 @@ export const quorate = $root.quorate = (() => {
              * @property {Uint8Array|null} [stepRollout] LogEntry stepRollout
              * @property {number|Long|null} [time] LogEntry time
              * @property {number|Long|null} [granted] LogEntry granted
+             * @property {number|Long|null} [firstLease] LogEntry firstLease
              * @property {string|null} [user] LogEntry user
              * @property {number|Long|null} [authRevision] LogEntry authRevision
              * @property {"put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"|"settlement"|"rollback"|"startRollout"|"stepRollout"} [request] LogEntry request
@@ -17652,6 +17655,7 @@ export const quorate = $root.quorate = (() => {
              *   stepRollout?: Uint8Array|null;
              *   time?: number|Long|null;
              *   granted?: number|Long|null;
+             *   firstLease?: number|Long|null;
              *   user?: string|null;
              *   authRevision?: number|Long|null;
              *   $unknowns?: Array.<Uint8Array>;
@@ -17844,6 +17848,14 @@ export const quorate = $root.quorate = (() => {
             LogEntry.prototype.granted = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * LogEntry firstLease.
+             * @member {number|Long} firstLease
+             * @memberof quorate.member.LogEntry
+             * @instance
+             */
+            LogEntry.prototype.firstLease = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * LogEntry user.
              * @member {string} user
              * @memberof quorate.member.LogEntry
@@ -17935,6 +17947,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 290, wireType 2 =*/2322).bytes(message.startRollout);
                 if (message.stepRollout != null && $Object.hasOwnProperty.call(message, "stepRollout"))
                     writer.uint32(/* id 291, wireType 2 =*/2330).bytes(message.stepRollout);
+                if (message.firstLease != null && $Object.hasOwnProperty.call(message, "firstLease") && (typeof message.firstLease === "object" ? message.firstLease.low || message.firstLease.high : message.firstLease !== 0))
+                    writer.uint32(/* id 300, wireType 0 =*/2400).uint64(message.firstLease);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18136,6 +18150,15 @@ export const quorate = $root.quorate = (() => {
                                 message.granted = value;
                             else
                                 delete message.granted;
+                            continue;
+                        }
+                    case 300: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.firstLease = value;
+                            else
+                                delete message.firstLease;
                             continue;
                         }
                     case 21: {

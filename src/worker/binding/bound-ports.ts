@@ -173,6 +173,7 @@ class PrefixChecker {
       case Method.DELETE_RANGE:
         return this.#checkOp(decodeDeleteRange(body))
       case Method.TXN:
+      case Method.INCREMENT_TXN:
         return this.#checkOp(decodeTxn(body))
       case Method.HISTORY:
         this.checkRange(decodeHistory(body))
@@ -225,9 +226,9 @@ class PrefixChecker {
       for (const compare of op.compare) this.checkRange(compare)
       return [...op.success, ...op.failure].flatMap((nested) => this.#checkOp(nested))
     }
-    if (op.kind === 'put') {
+    if (op.kind === 'put' || op.kind === 'increment') {
       this.checkRange({ key: op.key, rangeEnd: ONE_KEY })
-      return [op.lease]
+      return op.kind === 'put' ? [op.lease] : []
     }
     if (op.kind !== 'empty') this.checkRange(op)
     return []

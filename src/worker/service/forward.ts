@@ -1,5 +1,7 @@
 /** RPCs that a member implements. The edge validates, audits and forwards them. */
 
+import { Code, Errors } from '../../errors/index.ts'
+import { decode, encode } from '../../etcd/codec.ts'
 import type { Rpc, RpcName } from '../../etcd/generated/rpcs.ts'
 import {
   checkDeleteRange,
@@ -10,8 +12,9 @@ import {
   checkRollback,
   checkTxn,
 } from '../../etcd/rpcs.ts'
+import { incrementsOf } from '../../mvcc/model/validate.ts'
 import type { CallContext } from '../context/context.ts'
-import type { CallResponse, MemberClient, Method } from '../context/contract.ts'
+import { type CallResponse, type MemberClient, Method } from '../context/contract.ts'
 import {
   checkChangePassword,
   checkUserAdd,
@@ -23,17 +26,17 @@ import { audit, authMethodOf, describeChange } from '../logging/audit.ts'
 import { onUserDeleted } from './accounts.ts'
 import { checkApiKeyRevoke } from './api-keys.ts'
 import { type AuthEnv, changeOwnPassword } from './authenticate.ts'
-import { buildCall, callMember, requestAdmission, responseError } from './members.ts'
+import { bodyOrThrow, buildCall, callMember, requestAdmission, responseError } from './members.ts'
 import type { ResponseEncoding } from './paging.ts'
 import { respond } from './paging.ts'
-import type { EncodedResponse } from './responses.ts'
+import type { EncodedResponse, UnaryResponse } from './responses.ts'
+import type { RunningCall } from './running-call.ts'
 
 /** Validation beyond the size limit on writes. Each function throws etcd's error. */
 const CHECKS: Readonly<Partial<Record<RpcName, (request: Uint8Array) => void>>> = {
   Range: checkRange,
   Put: checkPut,
   DeleteRange: checkDeleteRange,
-  Txn: checkTxn,
   History: checkHistory,
   Rollback: checkRollback,
   UserAdd: checkUserAdd,
@@ -62,13 +65,40 @@ export async function forward(
   context: CallContext<AuthEnv>,
   encoding: ResponseEncoding,
 ): Promise<EncodedResponse> {
-  validate(rpc, request)
+  if (method !== Method.TXN) validate(rpc, request)
   const { options, memory, account } = context
   const client = context.ports.client(context.target, context)
-  const response = await auditAndCall(rpc, method, request, client, context)
+  const response = await (method === Method.TXN
+    ? callTxn(request, client, context)
+    : auditAndCall(rpc, method, request, client, context))
   if (rpc.name === 'UserDelete' && responseError(response) === null) onUserDeleted(request, context)
   const isCallerWaiting = (): boolean => !context.signal?.aborted
   return respond(rpc, response, { client, options, memory, account, isCallerWaiting }, encoding)
+}
+
+/** Validates a transaction and sends it to a member. */
+async function callTxn(
+  request: Uint8Array,
+  client: MemberClient,
+  { options }: CallContext,
+): Promise<CallResponse> {
+  const method = incrementsOf(checkTxn(request)).length > 0 ? Method.INCREMENT_TXN : Method.TXN
+  const call = buildCall(method, request, true, options)
+  const response = await callMember(client, call, options.ownTimeout)
+  if (response.code !== Code.Unimplemented) return response
+  return { ...response, ...Errors.upgradeNotFinalized().fields }
+}
+
+/** Runs an increment as a transaction with one operation. */
+export async function increment(
+  request: Uint8Array,
+  { context }: RunningCall,
+): Promise<UnaryResponse> {
+  const success = [{ quorateIncrement: decode('IncrementRequest', request) }]
+  const client = context.ports.client(context.target, context)
+  const response = await callTxn(encode('TxnRequest', { success }), client, context)
+  const { header, responses } = decode('TxnResponse', bodyOrThrow(response))
+  return { message: encode('IncrementResponse', { ...responses[0]?.quorateIncrement, header }) }
 }
 
 /** Sends a request to a member, and logs it if it is an audited change. */

@@ -16,7 +16,7 @@ import { authenticate } from './authenticate.ts'
 import { campaign, leader, observe, proclaim, resign } from './concurrency/election.ts'
 import { withClient } from './concurrency/handler.ts'
 import { lock, unlock } from './concurrency/lock.ts'
-import { forward } from './forward.ts'
+import { forward, increment } from './forward.ts'
 import { keepAlive } from './keepalive.ts'
 import type { ResponseEncoding } from './paging.ts'
 import type { EncodedResponse, MessageStream, UnaryResponse } from './responses.ts'
@@ -39,6 +39,7 @@ type StreamHandler = (requests: MessageStream, call: RunningCall<ServiceEnv>) =>
 const UNARY_HANDLERS: Readonly<Record<UnaryName, UnaryHandler>> = {
   ApiKeyCreate: createApiKey,
   Authenticate: authenticate,
+  Increment: increment,
   Lock: withClient(lock),
   Unlock: withClient(unlock),
   Campaign: withClient(campaign),

@@ -97,6 +97,7 @@ function bodyOf(r: WriteRequest | RequestOp): [string, Record<string, unknown>] 
         { compare: r.compare.map(compareJSON), success: ops(r.success), failure: ops(r.failure) },
       ]
     }
+    case 'increment':
     case 'rollback':
       throw new Error('etcd has no rollback')
     case 'compaction':

@@ -36,6 +36,13 @@ export const Compact: Rpc<etcd.CompactionRequest, etcd.CompactionResponse> = {
   response: etcd.CompactionResponse,
   writes: true,
 }
+export const Increment: Rpc<etcd.IncrementRequest, etcd.IncrementResponse> = {
+  method: 94,
+  path: 'kv/increment',
+  request: etcd.IncrementRequest,
+  response: etcd.IncrementResponse,
+  writes: true,
+}
 export const History: Rpc<etcd.HistoryRequest, etcd.HistoryResponse> = {
   method: 85,
   path: 'history',

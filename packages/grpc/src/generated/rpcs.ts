@@ -5,6 +5,7 @@ export type RpcName =
   | 'DeleteRange'
   | 'Txn'
   | 'Compact'
+  | 'Increment'
   | 'History'
   | 'Rollback'
   | 'GetSchema'
@@ -124,6 +125,16 @@ export const RPCS = {
     id: 5,
     grpcPath: '/etcdserverpb.KV/Compact',
     paths: [ '/v3/kv/compaction' ],
+    requestStream: false,
+    responseStream: false,
+    write: true,
+    blocking: false,
+  },
+  Increment: {
+    name: 'Increment',
+    id: 94,
+    grpcPath: '/quoratepb.Counters/Increment',
+    paths: [ '/v3/kv/increment' ],
     requestStream: false,
     responseStream: false,
     write: true,

@@ -51,6 +51,7 @@ const prefix = b64('a/')
 const folder = { key: b64('a/'), range_end: b64('a0') }
 /** One key more than `a/`. */
 const wider = { key: b64('a/'), range_end: b64('a0\0') }
+const counter = { key: b64('a/count'), by: 1, ttl: 3600 }
 const leader = { name: b64('a/vote'), key: b64(`a/vote/${LEASE}`), rev: 2, lease: LEASE }
 
 const row = (allowed: readonly Caller[], body: object = {}, more: Partial<Row> = {}): Row => ({
@@ -78,7 +79,9 @@ export const RPC_ROWS: Readonly<Record<RpcName, readonly [Row, ...Row[]]>> = {
     read(READERS, { success: [{ request_txn: { success: [{ request_range: folder }] } }] }),
     row(WRITERS, { success: [{ request_put: { key } }] }),
     row(ROOTS, { failure: [{ request_txn: { success: [{ request_delete_range: wider }] } }] }),
+    row(EDITORS, { failure: [{ request_txn: { success: [{ quorate_increment: counter }] } }] }),
   ],
+  Increment: [row(EDITORS, counter), row(ROOTS, { ...counter, key: b64('count') })],
   Compact: [row(ROOTS, { revision: 2 })],
   History: [read(READERS, folder), read(ROOTS, wider), read(ROOTS, { ...wider, keys_only: true })],
   Rollback: [
