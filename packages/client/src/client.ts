@@ -53,7 +53,7 @@ import { KeyIterator, type ListOptions } from './kv/list.ts'
 import { readNearby } from './kv/nearby.ts'
 import * as op from './kv/operations.ts'
 import { stm, type TransactionContext } from './kv/stm.ts'
-import { CONDITION, type CommitOptions, type RunOperation, Transaction } from './kv/transaction.ts'
+import { CONDITIONS, type CommitOptions, type RunOperation, Transaction } from './kv/transaction.ts'
 import { startWatch, type Watcher, type WatchOptions } from './kv/watch.ts'
 import type { Caller, CallOptions, ReadOptions } from './transport/caller.ts'
 import type { Listener, Stream } from './transport/transport.ts'
@@ -61,10 +61,10 @@ import type { Listener, Stream } from './transport/transport.ts'
 /** Options for writes. */
 export interface WriteOptions extends CommitOptions {
   /**
-   * A condition from `op.compare()` or `lock.guard()`. If it is false, the write is not applied and
-   * the call rejects with code `FAILED_PRECONDITION` and reason `conditionFailed`.
+   * A condition from `op.compare()` or `lock.guard()`, or a non-empty array of them. If any is
+   * false, the write is not applied and the call rejects with reason `conditionFailed`.
    */
-  readonly if?: op.Condition | undefined
+  readonly if?: op.Condition | readonly op.Condition[] | undefined
 }
 
 const RPCS = { range: RangeCall, put: Put, delete_range: DeleteRange, txn: Txn } as const
@@ -74,7 +74,7 @@ const READ = {
   consistency: oneOf('linearizable', 'sequential', 'serializable'),
   minRevision: REVISION,
 }
-const WRITE = { ...COMMIT, if: CONDITION }
+const WRITE = { ...COMMIT, if: CONDITIONS }
 const GET_OPTIONS = settings({ ...GET, ...READ })
 const GET_ALL_OPTIONS = settings({ ...GET_ALL, ...READ })
 const LIST_OPTIONS = settings({ ...GET, pageSize: integer(1), keysOnly: BOOLEAN, ...READ })

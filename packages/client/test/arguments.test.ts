@@ -190,6 +190,9 @@ test('conditions, operations and other settings are validated', async () => {
     ],
     ...[[], [condition, condition]].map((args) => () => Reflect.apply(txn.if, txn, args)),
     ...[true, null, {}, () => true].map((value) => () => q.put('k', 'v', { if: untyped(value) })),
+    ...[[], Array(1), [condition, undefined], [condition, false], [[condition]]]
+      .map(untyped)
+      .flatMap((bad) => [() => q.delete('k', { if: bad }), () => void txn.if(bad)]),
     ...[null, 'a', [op.get('a')]].map((value) => () => q.txn().then(untyped(value))),
     ...[() => q.txn().else(untyped(undefined)), () => loose.txn(op.put('k', 'v'))],
     ...[5, '5', null, {}].map((value) => () => q.put('k', 'v', { lease: untyped(value) })),

@@ -1,4 +1,4 @@
-import { COMMIT, check, invalid, is, listOf, settings } from '../base/check.ts'
+import { COMMIT, check, invalid, is, listOf, type Rule, settings } from '../base/check.ts'
 import { isBytes, KeySpace } from '../base/keys.ts'
 import { withJSON } from '../base/stringify.ts'
 import type { Input } from '../base/wire.ts'
@@ -63,7 +63,7 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
   }
 
   /**
-   * Adds a condition from `op.compare()` or `lock.guard()`. Call it once for each condition.
+   * Adds a condition from `op.compare()` or `lock.guard()`, or a non-empty array of them.
    *
    * ```ts
    * await q
@@ -74,9 +74,9 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
    *   .commit()
    * ```
    */
-  if(condition: Condition): Transaction<Then, Else> {
-    check('if', arguments, { condition: CONDITION })
-    const conditions = [...this.#conditions, condition]
+  if(condition: Condition | readonly Condition[]): Transaction<Then, Else> {
+    check('if', arguments, { condition: CONDITIONS })
+    const conditions = this.#conditions.concat(condition)
     return new Transaction(this.#run, conditions, this.#then, this.#else)
   }
 
@@ -171,11 +171,18 @@ function assertUnset(method: string, operations: Operations): void {
  * Validates a condition. It calls the function in order to reject other functions, such as
  * `lock.guard` passed without parentheses.
  */
-export const CONDITION = is(
+const CONDITION = is(
   'the result of op.compare() or guard()',
   (value: unknown) =>
     typeof value === 'function' && isBytes(value(new KeySpace(new Uint8Array(0)))?.key),
 )
+
+/** Validates one or more conditions. An empty array would silently leave a write unguarded. */
+export const CONDITIONS: Rule = (value, path) => {
+  if (!Array.isArray(value)) return CONDITION(value, path)
+  if (value.length === 0) invalid(`${path} is an empty array. Omit it to write unconditionally`)
+  listOf(CONDITION)(value, path)
+}
 
 /**
  * Validates a list of operations. This catches two common mistakes: passing `q.put(…)` instead of

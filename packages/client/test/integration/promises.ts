@@ -314,6 +314,18 @@ const TTLS: Record<string, Case> = {
     },
     expected: [false, false, false, true, true, true],
   },
+  'a write with a ttl and several conditions needs all of them': {
+    async run({ q }) {
+      const isAbsent = (key: string) => op.compare(key, 'version', '==', 0)
+      const hold = (seat: string) => {
+        const options = { ttl: 600, if: [`held/${seat}`, `sold/${seat}`].map(isAbsent) }
+        return thrown('reason', () => q.put(`held/${seat}`, '', options))
+      }
+      await q.put('sold/2', '')
+      return [await hold('1'), await hold('1'), await hold('2'), await grantedTTLs(q)]
+    },
+    expected: ['no error', 'conditionFailed', 'conditionFailed', { 'held/1': 600, 'sold/2': 0 }],
+  },
   'ttl works in both branches of nested transactions': {
     async run({ q }) {
       const put = (key: string, ttl?: number) => op.put(key, '', { ttl })
