@@ -10,6 +10,7 @@ import {
   FUNCTION,
   GET,
   GET_ALL,
+  incrementParameters,
   integer,
   invalid,
   is,
@@ -67,6 +68,7 @@ export interface WriteOptions extends CommitOptions {
   readonly if?: op.Condition | readonly op.Condition[] | undefined
 }
 
+/** The operations that can be sent without a transaction. */
 const RPCS = { range: RangeCall, put: Put, delete_range: DeleteRange, txn: Txn } as const
 
 const READ = {
@@ -190,6 +192,34 @@ export class Client {
       const operation = op.put(key, value, { lease, ttl, keepTTL, previous })
       return this.#settling(options, () => this.#write(operation, options))
     })
+  }
+
+  /**
+   * Adds `by` (default: 1) to a decimal 64-bit integer, and resolves to the new value, which has
+   * the type of `by`. A missing key counts as 0. Concurrent increments never conflict. Rejects with
+   * reason `counterOutOfBounds`, `counterOverflow` or `notAnInteger`. etcd does not support it.
+   *
+   * ```ts
+   * const left = await q.increment('stock', -1, { min: 0 })
+   * ```
+   */
+  increment(key: Bytes, by?: number, options?: op.IncrementOptions & WriteOptions): Promise<number>
+  increment(
+    key: Bytes,
+    by: bigint,
+    options?: op.IncrementOptions<number | bigint> & WriteOptions,
+  ): Promise<bigint>
+  async increment(
+    key: Bytes,
+    by?: number | bigint,
+    options: op.IncrementOptions<number | bigint> & WriteOptions = {},
+  ): Promise<number | bigint> {
+    check('increment', arguments, incrementParameters(by, WRITE))
+    const { min, max, ttl } = options
+    const result = await this.#write(op.increment(key, by as bigint, { min, max, ttl }), options)
+    const { cluster, revision } = this.#caller
+    if (options.settle) await settle(this.#caller, revision, options, { cluster, result })
+    return result
   }
 
   /**
@@ -408,8 +438,8 @@ export class Client {
    *
    * ```ts
    * await q.stm(async (tx) => {
-   *   const stock = Number((await tx.get('stock'))?.text() ?? 0)
-   *   if (stock > 0) tx.put('stock', String(stock - 1))
+   *   const owner = await tx.get('rooms/12')
+   *   if (owner) tx.put('rooms/14', owner.value)
    * })
    * ```
    */
@@ -548,7 +578,7 @@ export class Client {
   }
 
   async #run<T>(operation: op.Operation<T>, options?: CommitOptions): Promise<T> {
-    const rpc: Rpc<never, never> = RPCS[operation.kind] as never
+    const rpc: Rpc<never, never> = RPCS[operation.kind as keyof typeof RPCS] as never
     const request = (leaseFor: LeaseFor) => ({
       ...operation.request(this.#space, leaseFor),
       ...(options?.message && { quorate_message: options.message }),
@@ -580,9 +610,9 @@ export class Client {
   }
 
   async #write<T>(operation: op.Operation<T>, options: WriteOptions): Promise<T> {
-    if (options.if === undefined) return this.#run(operation, options)
-    const guarded = this.txn().if(options.if).then(operation)
-    const { succeeded, results } = await this.#run(guarded, options)
+    if (!options.if && operation.kind in RPCS) return this.#run(operation, options)
+    const txn = this.txn().then(operation)
+    const { succeeded, results } = await this.#run(options.if ? txn.if(options.if) : txn, options)
     if (succeeded) return results[0]
     throw new QuorateError('FAILED_PRECONDITION', "the write's condition is false", {
       reason: 'conditionFailed',

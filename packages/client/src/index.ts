@@ -58,6 +58,7 @@ export type {
   Entries,
   GetAllOptions,
   GetOptions,
+  IncrementOptions,
   LeaseLike,
   Operation,
   PutOptions,

@@ -61,6 +61,7 @@ test('a value that is neither a key nor a range is rejected everywhere', async (
       ...[() => q.get(bad), () => q.getAll(bad), () => q.list(bad), () => q.count(bad)],
       ...[() => q.put(bad, 'v'), () => q.put('k', bad)],
       ...[() => q.delete(bad), () => q.delete(bad, { all: true })],
+      ...[() => q.increment(bad), () => op.increment(bad)],
       ...[() => q.watch(bad), () => q.mirror(bad)],
       ...[() => q.cached(bad, { maxStale: 1 }), () => q.cached('', { maxStale: 1 }).get(bad)],
       ...[() => q.lock(bad), () => q.tryLock(bad), () => q.election(bad), () => q.namespace(bad)],
@@ -131,6 +132,7 @@ test('every method rejects unknown options and options that are not an object', 
       ...[() => q.get('k', bad), () => q.getAll(range, bad)],
       ...[() => q.list(range, bad), () => q.count(range, bad), () => q.put('k', 'v', bad)],
       ...[() => q.delete('k', bad), () => q.txn().commit(bad)],
+      ...[() => q.increment('k', 1, bad), () => op.increment('k', 1, bad)],
       ...[() => q.watch('k', bad), () => q.mirror('k', bad), () => q.cached('k', bad)],
       ...[
         () => cached.get('k', bad),
@@ -171,6 +173,18 @@ test('numbers must have the right type and range', async () => {
       ...[() => connect({ url, timeout: bad }), () => connect({ url, heartbeat: bad })],
     ])
       await expectInvalid(call)
+  expect(sent).toEqual([])
+})
+
+test('the amount and bounds of an increment must be exact integers', async () => {
+  const { q, sent } = client()
+  for (const bad of [Number.NaN, 1.5, 2 ** 53, '5', null, 2n ** 63n, { ttl: 5 }].map(untyped)) {
+    await expectInvalid(() => q.increment('k', bad))
+    for (const name of ['min', 'max', 'ttl'])
+      await expectInvalid(() => q.increment('k', 1n, { [name]: bad }))
+  }
+  for (const bad of [{ max: 2n ** 60n }, { min: 1, max: 0 }, { ttl: 0 }].map(untyped))
+    await expectInvalid(() => q.increment('k', 1, bad))
   expect(sent).toEqual([])
 })
 

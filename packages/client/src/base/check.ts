@@ -171,6 +171,15 @@ export function putSettings(rules: Rules): Rule {
   })
 }
 
+/** Returns the rules for the arguments of an increment. Its bounds must fit the type of `by`. */
+export function incrementParameters(by: unknown, more?: Rules): Rules {
+  const safe = is('a safe integer', Number.isSafeInteger)
+  const amount: Rule = (value, path) =>
+    (typeof by === 'bigint' && typeof value === 'bigint' ? INT64 : safe)(value, path)
+  const options = settings({ min: amount, max: amount, ttl: EXPIRY.ttl, ...more })
+  return { key: BYTES, by: optional(amount), options }
+}
+
 const BOUNDS = object(
   // etcd reads an empty upper bound as a request for the single key `from`.
   { prefix: BYTES, from: BYTES, to: is('a non-empty key', (to) => isKey(to) && to.length) },

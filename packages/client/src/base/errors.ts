@@ -152,6 +152,11 @@ export function foreignResponseError(status: number, body = ''): QuorateError {
   return new QuorateError('UNAVAILABLE', message, { reason: 'unexpectedResponse' })
 }
 
+/** Returns the error for a response that no working cluster sends. */
+export function malformedResponseError(problem: string): QuorateError {
+  return new QuorateError('INTERNAL', `the response ${problem}`, { outcome: 'unknown' })
+}
+
 /** The codes with which a cluster rejects a caller or its request, rather than failing. */
 const REJECTIONS =
   /^(PERMISSION_DENIED|UNAUTHENTICATED|INVALID_ARGUMENT|NOT_FOUND|FAILED_PRECONDITION)$/

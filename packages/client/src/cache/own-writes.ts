@@ -1,6 +1,7 @@
 /** Tracks a client's writes to the prefixes that it caches, so that it sees its own writes. */
 
 import { compareBytes, prefixEnd } from '../base/keys.ts'
+import { operationsOf } from '../base/requests.ts'
 import type { Caller, LastWrite } from '../transport/caller.ts'
 
 /**
@@ -19,14 +20,6 @@ interface Keys {
 interface WriteRequest extends Partial<Keys> {
   /** The configuration of a rollout. */
   readonly prefix?: Uint8Array
-  readonly success?: readonly Operation[]
-  readonly failure?: readonly Operation[]
-}
-
-interface Operation {
-  readonly request_put?: WriteRequest
-  readonly request_delete_range?: WriteRequest
-  readonly request_txn?: WriteRequest
 }
 
 interface Tracked {
@@ -77,13 +70,12 @@ function overlaps(written: readonly Keys[], other: Keys): boolean {
 }
 
 /** Returns the keys that a request may write. For a transaction, both branches count. */
-function writtenKeys({ key, range_end, prefix, success = [], failure = [] }: WriteRequest): Keys[] {
+function writtenKeys(request: object): Keys[] {
+  const { key, range_end, prefix }: WriteRequest = request
   if (prefix !== undefined) return [{ key: prefix, range_end: prefixEnd(prefix) }]
   if (key !== undefined) return [{ key, range_end }]
-  return [...success, ...failure].flatMap((operation) =>
-    writtenKeys(
-      operation.request_put ?? operation.request_delete_range ?? operation.request_txn ?? {},
-    ),
+  return operationsOf(request).flatMap((op) =>
+    writtenKeys(op.request_put ?? op.request_delete_range ?? op.quorate_increment ?? {}),
   )
 }
 

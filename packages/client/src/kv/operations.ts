@@ -17,6 +17,7 @@ import {
   GET,
   GET_ALL,
   INT64,
+  incrementParameters,
   integer,
   invalid,
   KEYS,
@@ -26,12 +27,15 @@ import {
   REVISION,
   settings,
 } from '../base/check.ts'
+import { QuorateError } from '../base/errors.ts'
 import { type Bytes, coversAll, type KeySpace, type Range, toBytes } from '../base/keys.ts'
 import { withJSON } from '../base/stringify.ts'
 import type { Input } from '../base/wire.ts'
 import type {
   Compare,
   DeleteRangeResponse,
+  IncrementRequest,
+  IncrementResponse,
   KeyValue,
   PutResponse,
   RangeRequest,
@@ -49,7 +53,7 @@ import type { LeaseFor } from './grant.ts'
  */
 export interface Operation<T> {
   /** The operation's type in an etcd transaction request. */
-  readonly kind: 'range' | 'put' | 'delete_range' | 'txn'
+  readonly kind: 'range' | 'put' | 'delete_range' | 'txn' | 'increment'
   request(space: KeySpace, leaseFor: LeaseFor): object
   result(space: KeySpace, response: never): T
 }
@@ -85,6 +89,16 @@ export interface PutOptions {
   readonly lease?: LeaseLike | undefined
   /** Returns the overwritten entry in the result's `previous` field. */
   readonly previous?: boolean | undefined
+}
+
+/** Options for `increment`. */
+export interface IncrementOptions<Bound = number> {
+  /** Rejects a decrease to below this. Default: the lowest safe integer, if `by` is a number. */
+  readonly min?: Bound | undefined
+  /** Rejects an increase to above this. Default: the highest safe integer, if `by` is a number. */
+  readonly max?: Bound | undefined
+  /** Deletes a new key after this many seconds. An existing key keeps its expiry, if any. */
+  readonly ttl?: number | undefined
 }
 
 /** Options for `delete`. */
@@ -214,6 +228,50 @@ export function put(key: Bytes, value: Bytes, options: PutOptions = {}): Operati
         revision: revisionOf(response),
         previous: entryOf(space, response.prev_kv),
       }),
+  }
+}
+
+/**
+ * Returns an operation like `q.increment`. Its result is the new value. If it fails, the whole
+ * transaction rejects and changes nothing.
+ *
+ * ```ts
+ * await q.txn().then(op.increment('stock', -1, { min: 0 }), op.put('orders/7', 'ann')).commit()
+ * ```
+ */
+export function increment(key: Bytes, by?: number, options?: IncrementOptions): Operation<number>
+export function increment(
+  key: Bytes,
+  by: bigint,
+  options?: IncrementOptions<number | bigint>,
+): Operation<bigint>
+export function increment(
+  key: Bytes,
+  by: number | bigint = 1,
+  options: IncrementOptions<number | bigint> = {},
+): Operation<number | bigint> {
+  check('increment', arguments, incrementParameters(by))
+  // The cluster must reject a result that a number would round. Afterward, it has already counted.
+  const limit = typeof by === 'number' ? Number.MAX_SAFE_INTEGER : undefined
+  const { min = limit && -limit, max = limit, ttl = 0 } = options
+  if (min !== undefined && max !== undefined && min > max)
+    invalid(`increment: min ${min} is greater than max ${max}`)
+  return {
+    kind: 'increment',
+    request: (space): Input<IncrementRequest> => ({
+      key: space.key(key),
+      by: BigInt(by),
+      min: min === undefined ? min : BigInt(min),
+      max: max === undefined ? max : BigInt(max),
+      ttl: BigInt(ttl),
+    }),
+    result(_, { value }: IncrementResponse) {
+      if (typeof by === 'bigint') return value
+      if (Number.isSafeInteger(Number(value))) return Number(value)
+      // The counter was already beyond a bound, which does not stop it from moving back.
+      const text = `the counter is now ${value}, which a number cannot hold. Increment by a bigint`
+      throw new QuorateError('OUT_OF_RANGE', text, { outcome: 'done' })
+    },
   }
 }
 

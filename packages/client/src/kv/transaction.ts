@@ -1,4 +1,5 @@
 import { COMMIT, check, invalid, is, listOf, type Rule, settings } from '../base/check.ts'
+import { malformedResponseError } from '../base/errors.ts'
 import { isBytes, KeySpace } from '../base/keys.ts'
 import { withJSON } from '../base/stringify.ts'
 import type { Input } from '../base/wire.ts'
@@ -139,7 +140,8 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
     const { header, succeeded, responses } = response
     const operations: Operations = succeeded ? this.#then : this.#else
     const results = operations.map((operation, i) => {
-      const part = responses[i]?.[`response_${operation.kind}` as keyof ResponseOp]
+      const part = responses[i]?.[fieldOf('response', operation) as keyof ResponseOp]
+      if (part === undefined) throw malformedResponseError(`has no result for operation ${i + 1}`)
       // The header of a nested transaction is empty, as in etcd.
       const whole = operation.kind === 'txn' ? { ...part, header } : part
       return operation.result(space, whole as never)
@@ -149,6 +151,11 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
   }
 }
 
+/** Returns the name of an operation's field in a `RequestOp` or a `ResponseOp`. */
+function fieldOf(message: 'request' | 'response', { kind }: Operation<unknown>): string {
+  return `${kind === 'increment' ? 'quorate' : message}_${kind}`
+}
+
 /** Returns a branch of a transaction's request. */
 export function requestsOf(
   operations: Operations,
@@ -156,7 +163,7 @@ export function requestsOf(
   leaseFor: LeaseFor,
 ): Input<RequestOp>[] {
   return operations.map((operation) => ({
-    [`request_${operation.kind}`]: operation.request(space, leaseFor),
+    [fieldOf('request', operation)]: operation.request(space, leaseFor),
   }))
 }
 

@@ -10,6 +10,7 @@ import {
   toError,
 } from '../base/errors.ts'
 import { openContexts } from '../base/request-context.ts'
+import { operationsOf } from '../base/requests.ts'
 import {
   abortable,
   after,
@@ -228,7 +229,9 @@ export class Caller {
         return response
       } catch (thrown) {
         const isAborted = deadline.signal.aborted
-        const error = toError(isAborted ? deadline.signal.reason : thrown)
+        const error = isAborted
+          ? toError(deadline.signal.reason)
+          : explain(toError(thrown), request as object)
         if (error.outcome === 'unknown' || (isAborted && isSent && rpc.writes))
           unknownOutcome ??= error
         // Try each endpoint once before backing off. If the backoff would run past the deadline,
@@ -423,6 +426,22 @@ export class Caller {
       release()
     }
   }
+}
+
+/**
+ * Replaces the "key not found" with which etcd and Quorate 0.3 reject an unknown operation, unless
+ * the request has a put that needs an existing key.
+ */
+function explain(cause: QuorateError, request: object): QuorateError {
+  const operations = cause.reason === 'keyNotFound' ? operationsOf(request) : []
+  const needsKey = operations.some(({ request_put: put }) => put?.ignore_lease || put?.ignore_value)
+  if (needsKey || !operations.some((op) => op.quorate_increment)) return cause
+  const text = 'the server does not support increment. Use Quorate 0.4 or later, or q.stm with etcd'
+  return new QuorateError('UNIMPLEMENTED', text, {
+    ...cause,
+    reason: 'incrementUnsupported',
+    cause,
+  })
 }
 
 /**

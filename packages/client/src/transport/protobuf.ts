@@ -1,5 +1,5 @@
 /** A table-driven protobuf encoder and decoder. */
-import { QuorateError } from '../base/errors.ts'
+import { malformedResponseError } from '../base/errors.ts'
 import { defaultValue, type Field, type Fields, type Input, type Message } from '../base/wire.ts'
 
 const VARINT = 0
@@ -73,10 +73,7 @@ class Writer {
   }
 }
 
-function malformed(): QuorateError {
-  const text = 'the response is truncated, or is not valid protobuf'
-  return new QuorateError('INTERNAL', text, { outcome: 'unknown' })
-}
+const malformed = () => malformedResponseError('is truncated, or is not valid protobuf')
 
 /** A cursor over an encoded message. */
 class Reader {

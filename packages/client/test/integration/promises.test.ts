@@ -4,7 +4,7 @@ import { Miniflare } from 'miniflare'
 import { afterAll, beforeAll, describe, test, vi } from 'vitest'
 import { bytes } from '../../../../test/harness/encoding.ts'
 import { workerConfig, workerWithMembers } from '../../../../test/harness/miniflare.ts'
-import { type ConnectOptions, connect } from '../../src/index.ts'
+import { type ConnectOptions, connect, op } from '../../src/index.ts'
 import * as rpc from '../../src/rpc.ts'
 import { Network } from './network.ts'
 import { CASES, runCase } from './promises.ts'
@@ -109,6 +109,28 @@ describe.concurrent('together', () => {
       .toBe(
         'QuorateError: the mirror ended with its request. To read across requests, use q.cached',
       )
+  })
+
+  test('an increment whose response is lost counts once', async ({ expect }) => {
+    let sent = 0
+    const lossy = async (url: string, init: RequestInit) => {
+      const response = await fetch(url, init)
+      if (!url.endsWith('/kv/txn') || !response.ok || sent++ > 0) return response
+      await response.text()
+      throw new TypeError('connection reset')
+    }
+    const q = connect({ ...quorate.app, fetch: lossy, session: false })
+    expect([await q.increment('app/once'), await q.get('app/once').text()]).toEqual([1, '1'])
+    expect(sent).toBe(2)
+  })
+
+  test('etcd rejects a whole transaction that has an increment', async ({ expect }) => {
+    const q = connect({ ...etcd.app, prefix: 'app/unsupported/' })
+    const error = { code: 'UNIMPLEMENTED', reason: 'incrementUnsupported', outcome: 'not done' }
+    await expect(q.increment('k')).rejects.toMatchObject(error)
+    const nested = q.txn().then(op.put('a', ''), q.txn().else(op.increment('k')))
+    await expect(nested.commit()).rejects.toMatchObject(error)
+    expect(await q.count({ prefix: '' })).toBe(0)
   })
 
   defineTests(false)

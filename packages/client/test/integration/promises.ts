@@ -384,6 +384,87 @@ const TTLS: Record<string, Case> = {
   },
 }
 
+const notOnEtcd = 'it has no increment'
+
+const COUNTERS: Record<string, Case> = {
+  '100 simultaneous increments each get their own value': {
+    notOnEtcd,
+    async run({ q, other }) {
+      const values = await Promise.all(numbers(100).map(() => q.increment('k')))
+      return [values.sort((a, b) => a - b), await other.get('k').text()]
+    },
+    expected: [numbers(101).slice(1).map(Number), '100'],
+  },
+  'a rate limiter keeps its window, and starts a new one after it has ended': {
+    notOnEtcd,
+    async run({ q, other }) {
+      const attempt = (ttl: number) =>
+        q.increment('k', 1, { max: 3, ttl }).catch((error: QuorateError) => error.reason)
+      await attempt(600)
+      const first = [(await Promise.all([700, 700, 700].map(attempt))).sort(), await grantedTTLs(q)]
+      await other.call(LeaseRevoke, { ID: (await q.get('k'))?.lease })
+      return [first, await attempt(800), await grantedTTLs(q)]
+    },
+    expected: [[[2, 3, 'counterOutOfBounds'], { k: 600 }], 1, { k: 800 }],
+  },
+  'a counter is never rounded, and a rejected increment does not count': {
+    notOnEtcd,
+    async run({ q }) {
+      const add = async (start: string, by: number | bigint) => {
+        await q.put('k', start)
+        const result = await q.increment('k', by as bigint).then(
+          (value) => `${typeof value} ${value}`,
+          ({ reason, outcome }: QuorateError) => `${reason}, ${outcome}`,
+        )
+        return [result, await q.get('k').text()]
+      }
+      return [
+        await add('9007199254740990', 1),
+        await add('9007199254740991', 2),
+        await add('-9007199254740991', -2),
+        await add('-9007199254740991', -2n),
+        await add('9223372036854775807', 1n),
+        await add('1.5', 1),
+      ]
+    },
+    expected: [
+      ['number 9007199254740991', '9007199254740991'],
+      ['counterOutOfBounds, not done', '9007199254740991'],
+      ['counterOutOfBounds, not done', '-9007199254740991'],
+      ['bigint -9007199254740993', '-9007199254740993'],
+      ['counterOverflow, not done', '9223372036854775807'],
+      ['notAnInteger, not done', '1.5'],
+    ],
+  },
+  'a transaction or a condition decides whether an increment counts': {
+    notOnEtcd,
+    async run({ q }) {
+      const take = op.increment('stock', -1, { min: 0 })
+      const buy = (name: string) =>
+        q
+          .txn()
+          .then(op.put(name, '', { ttl: 600 }), take)
+          .commit()
+      const fill = () => q.increment('stock', 1, { if: [op.compare('stock', 'version', '==', 0)] })
+      const filled = [await fill(), await thrown('reason', fill)]
+      const left: number | undefined = (await buy('ann')).results[1]
+      return [filled, left, await thrown('reason', () => buy('bob')), await grantedTTLs(q)]
+    },
+    expected: [[1, 'conditionFailed'], 0, 'counterOutOfBounds', { ann: 600, stock: 0 }],
+  },
+  "an increment shows in its client's cache, in a watch and in the history": {
+    notOnEtcd,
+    async run({ q }) {
+      const [cache, watcher] = [q.cached('k', { maxStale: 600_000 }), await q.watch('k')]
+      await cache.get('k')
+      await q.increment('k', 5, { message: 'why' })
+      const cached = await cache.get('k').text()
+      return [cached, await valuesUntil(watcher, '5'), (await q.history('k')).revisions[0]?.message]
+    },
+    expected: ['5', ['5'], 'why'],
+  },
+}
+
 function outageCases(page: ErrorPage): Record<string, Case> {
   const name = `${page.status} ${page.body}`
   return {
@@ -430,7 +511,7 @@ function outageCases(page: ErrorPage): Record<string, Case> {
 }
 
 export const CASES: Record<string, Case> = Object.assign(
-  { ...WATCHES, ...LOCKS, ...TTLS },
+  { ...WATCHES, ...LOCKS, ...TTLS, ...COUNTERS },
   ...ERROR_PAGES.map(outageCases),
 )
 

@@ -8,11 +8,6 @@ const flags = q.cached('flags/')
 export default {
   async fetch(request: Request): Promise<Response> {
     if (request.url.endsWith('/dark')) return Response.json(await flags.get('flags/dark').text())
-    const visits = await q.stm(async (tx) => {
-      const next = Number((await tx.get('visits'))?.text() ?? 0) + 1
-      tx.put('visits', String(next))
-      return next
-    })
-    return new Response(String(visits))
+    return new Response(String(await q.increment('visits')))
   },
 }
