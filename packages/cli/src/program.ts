@@ -41,6 +41,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
   },
   'Coordination:': {
     txn: () => import('./commands/txn.ts'),
+    increment: () => import('./commands/increment.ts'),
     lease: () => import('./commands/lease.ts'),
     lock: () => import('./commands/lock.ts'),
     elect: () => import('./commands/elect.ts'),

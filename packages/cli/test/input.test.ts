@@ -39,6 +39,11 @@ test('parses an operation as a command with flags', () => {
     request_range: { key: Buffer.from('a'), range_end: new Uint8Array([98]) },
   })
   expect(parseRequestOp('del a')).toEqual({ request_delete_range: { key: Buffer.from('a') } })
+  expect(parseRequestOp('increment a -9007199254740993 --max -1')).toEqual({
+    quorate_increment: { key: Buffer.from('a'), by: -9007199254740993n, max: -1n },
+  })
+  for (const by of ['1.5', 'one', 2n ** 63n])
+    expect(() => parseRequestOp(`increment a ${by}`)).toThrow('integer')
   for (const line of ['put a', 'watch a', 'get', 'get a --nothing'])
     expect(() => parseRequestOp(line), line).toThrow(line)
 })

@@ -22,6 +22,7 @@ import { parseHexId } from '../ranges.ts'
 import { addSettleOption, type SettleOption, settleIfRequested } from '../settle.ts'
 import { defineDel, delOutput, delRequest } from './del.ts'
 import { defineGet, getRequest, rangeResponse } from './get.ts'
+import { defineIncrement, incrementOutput, incrementRequest } from './increment.ts'
 import { definePut, putOutput, putRequest } from './put.ts'
 
 interface TxnOptions extends SettleOption {
@@ -35,7 +36,7 @@ export function register(program: Command): void {
       prose(`Run several requests in one atomic transaction.
 
 Reads three sections from stdin, each ending with an empty line: the comparisons, the requests (put,
-get, del) to run if all comparisons are true, and the requests to run otherwise.
+get, del, increment) to run if all comparisons are true, and the requests to run otherwise.
 
 A comparison looks like value("KEY") = "TEXT". The targets are version, create, mod, value and
 lease. The operators are =, !=, > and <.`),
@@ -147,17 +148,22 @@ export function parseRequestOp(line: string, showsCount = true): Input<RequestOp
   defineDel(command('del')).action((key: string, end: string | undefined, options) => {
     request = { request_delete_range: delRequest(key, end, options) }
   })
+  defineIncrement(command('increment')).action((key: string, by: bigint | undefined, options) => {
+    request = { quorate_increment: incrementRequest(key, by, options) }
+  })
   try {
     lines.parse(splitWords(line), { from: 'user' })
   } catch (error) {
     throw error instanceof CommandError ? error : badInput(`${line}: ${(error as Error).message}`)
   }
-  if (request === undefined) throw badInput(`invalid request: ${line}. Expected put, get or del.`)
+  if (request === undefined)
+    throw badInput(`invalid request: ${line}. Expected put, get, del or increment.`)
   return request
 }
 
 function outputOf(op: ResponseOp, hex?: boolean) {
   if (op.response_put) return putOutput(op.response_put, hex)
   if (op.response_delete_range) return delOutput(op.response_delete_range, hex)
+  if (op.quorate_increment) return incrementOutput(op.quorate_increment, hex)
   return rangeResponse(op.response_range as RangeResponse, { hex })
 }

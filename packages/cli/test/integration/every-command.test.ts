@@ -102,8 +102,17 @@ const ROWS: Readonly<Record<string, () => Promise<void>>> = {
     expect(await asAnn('del a')).toBe('1\n')
     expect(await textOf('a')).toBe(undefined)
   },
+  async increment() {
+    expect(await asAnn('increment stock --ttl 600')).toBe('1\n')
+    expect(await json('increment stock -1 --min 0')).toMatchObject({ value: 0 })
+    const { err, code } = await attempt('increment stock -1 --min 0')
+    expect([code, err]).toEqual([1, expect.stringContaining('below its min')])
+    expect(await asAnn('increment stock -5 --min -5 -m oversold')).toBe('-5\n')
+    expect((await q.get('stock'))?.lease).not.toBe(0n)
+  },
   async txn() {
-    expect(await pipe(`txn --user ${ANN}`, '\nput txn 1\n\n\n')).toContain('SUCCESS')
+    const input = '\nput txn 1\nincrement txns -2\n\n\n'
+    expect(await pipe(`txn --user ${ANN}`, input)).toBe('SUCCESS\n\nOK\n\n-2\n')
     expect(await textOf('txn')).toBe('1')
   },
   async 'watch, tail'() {
