@@ -14,11 +14,7 @@ export default {
     const { pathname } = new URL(request.url)
     // Serves the dashboard and the HTTP API. Remove this line to keep the cluster private.
     if (pathname.startsWith('/quorate/')) return quorate.fetch(request)
-    const visits = await q.stm(async (tx) => {
-      const next = Number((await tx.get(`visits${pathname}`))?.text() ?? 0) + 1
-      tx.put(`visits${pathname}`, String(next))
-      return next
-    })
+    const visits = await q.increment(`visits${pathname}`)
     return new Response(`Visit ${visits} of ${pathname}\n`)
   },
 }
