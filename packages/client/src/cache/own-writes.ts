@@ -1,8 +1,8 @@
 /** Tracks a client's writes to the prefixes that it caches, so that it sees its own writes. */
 
 import { compareBytes, prefixEnd } from '../base/keys.ts'
-import { operationsOf } from '../base/requests.ts'
 import type { Caller, LastWrite } from '../transport/caller.ts'
+import { operationsOf } from '../transport/requests.ts'
 
 /**
  * The number of prefixes that one client tracks. If it caches more, a write can also invalidate the

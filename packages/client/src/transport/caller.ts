@@ -10,7 +10,6 @@ import {
   toError,
 } from '../base/errors.ts'
 import { openContexts } from '../base/request-context.ts'
-import { operationsOf } from '../base/requests.ts'
 import {
   abortable,
   after,
@@ -24,6 +23,7 @@ import {
 import type { Input, Rpc } from '../base/wire.ts'
 import type { ResponseHeader } from '../generated/messages.ts'
 import { Authenticate, LeaseKeepAlive } from '../generated/rpcs.ts'
+import { operationsOf } from './requests.ts'
 import type { Listener, Stream, Transport } from './transport.ts'
 
 /** Credentials for a cluster. Pass one of `apiKey`, `username` with `password`, and `token`. */

@@ -1,5 +1,5 @@
+import type { Input } from '../base/wire.ts'
 import type { RequestOp, TxnRequest } from '../generated/messages.ts'
-import type { Input } from './wire.ts'
 
 /** Returns the operations in both branches of a transaction, and in its nested transactions. */
 export function operationsOf({
