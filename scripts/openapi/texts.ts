@@ -59,7 +59,7 @@ export const FIELDS: Readonly<Record<string, string>> = {
   quorate_current_password:
     "The caller's current password. With it, a user needs no role to change their own password.",
   quorate_message:
-    'A message to store with the revision, up to 1,024 bytes. In a transaction, set it only at the top level. Not part of etcd’s API.',
+    'Quorate only. Stored with the revision. At most 1,024 bytes, and only at a transaction’s top level.',
   'IncrementRequest.by': 'The amount to add. The default is 0.',
   'IncrementRequest.min': 'A negative `by` fails if the result is lower.',
   'IncrementRequest.max': 'A positive `by` fails if the result is higher.',

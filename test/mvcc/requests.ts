@@ -22,14 +22,6 @@ export function put(key: string, value: string, overrides: Partial<PutRequest> =
   return { kind: 'put', key: latin1Bytes(key), value: latin1Bytes(value), ...none, ...overrides }
 }
 
-export function increment(
-  key: string,
-  by = 1n,
-  overrides: Partial<IncrementRequest> = {},
-): IncrementRequest {
-  return { kind: 'increment', key: latin1Bytes(key), by, ttl: 0, ...overrides }
-}
-
 export function del(key: string, rangeEnd = '', prevKv = false): DeleteRangeRequest {
   return { kind: 'deleteRange', key: latin1Bytes(key), rangeEnd: latin1Bytes(rangeEnd), prevKv }
 }
@@ -259,7 +251,7 @@ export const anyWriteOrRollback: fc.Arbitrary<WriteRequest> = fc.oneof(
 )
 
 const amount = fc.constantFrom(0n, 1n, 1n, -1n, 2n, -3n, 2n ** 63n - 1n, -(2n ** 63n))
-export const anyIncrement: fc.Arbitrary<IncrementRequest> = fc
+const anyIncrement: fc.Arbitrary<IncrementRequest> = fc
   .tuple(
     fc.record({ key, by: amount, ttl: fc.constantFrom(0, 30) }),
     fc.oneof(fc.constant({}), fc.record({ min: amount, max: amount }, { requiredKeys: [] })),

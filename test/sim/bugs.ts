@@ -1163,8 +1163,8 @@ export const BUGS: readonly Bug[] = [
     'let a rollout outlive a delete of its absent field',
     300,
     'member/apply/rollouts.ts',
-    "op.kind !== 'deleteRange' && op.kind !== 'rollback'",
-    "op.kind !== 'rollback'",
+    "!('key' in op)",
+    "!('key' in op) || op.kind === 'deleteRange'",
   ),
   bugIn(
     'settle',

@@ -16,6 +16,8 @@ const WITHOUT_HANDLER = [
   'CONFIRM_REMOVAL',
   'EXPIRE_REMOVAL',
   'STEP_ROLLOUT',
+  // The dispatcher turns it into TXN.
+  'INCREMENT_TXN',
 ]
 
 test('every client-facing method has a handler', () => {

@@ -1,6 +1,7 @@
 /** Keepalives while committed entries wait behind a transaction that compares many keys. */
 // @module-tag slow
 import { afterEach, describe, expect, it, vi } from 'vitest'
+import { decode, encode } from '../../../src/etcd/codec.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { call, grant, Method, manyPuts, putOp, revoke } from '../../harness/requests.ts'
@@ -81,6 +82,17 @@ describe('a keepalive behind a long comparison', () => {
       follower.grant(8, 30)
       expect(leader.hasLease(8)).toBe(false)
       expect(follower.keepAlive(8)).toBe(30)
+    })
+
+    it('waits for an increment only if it may have granted the lease', () => {
+      const [leader, follower] = startBehind()
+      follower.txn([{ quorateIncrement: { key: Buffer.from('n'), by: 1, ttl: 30 } }])
+      expect(follower.keepAlive(7)).toBe(60)
+      expect(leader.liveEngine.applyLag).toBeGreaterThan(0)
+      const [lease] = follower.liveEngine.store.dueFixedLeases(Number.POSITIVE_INFINITY, 1)
+      const request = encode('LeaseKeepAliveRequest', { ID: lease?.id })
+      const { body } = follower.call({ method: Method.LEASE_KEEP_ALIVE, body: request })
+      expect(decode('LeaseKeepAliveResponse', body as Uint8Array).TTL).toBeGreaterThan(0n)
     })
   })
 

@@ -41,7 +41,7 @@ const TURN_MS = 2
 const HEAD_START_MS = 10 * TURN_MS
 const VICTIM_LEASE = 1_000_000
 /** Any other outcome means that the attack is malformed, and so tests nothing. */
-const OUTCOMES = ['ok', 'scanTooLarge', 'tooManyRequests', 'tooManyRollouts']
+const OUTCOMES = ['ok', 'scanTooLarge', 'notAnInteger', 'tooManyRequests', 'tooManyRollouts']
 
 function toCall([rpc, request]: JsonCall): ICall {
   return {

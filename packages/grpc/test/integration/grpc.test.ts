@@ -302,6 +302,9 @@ describe.each(kinds)('$name', (kind) => {
       expect(await post('history', { key: btoa('undo'), limit: 1 })).toMatchObject({
         revisions: [{ cause: 'ROLLBACK', restored_revision: String(revision) }],
       })
+      const increment = etcd.IncrementRequest.encode({ key: bytes('count'), by: -2 })
+      const sum = await send('/quoratepb.Counters/Increment', increment)
+      expect(Number(etcd.IncrementResponse.decode(sum).value)).toBe(-2)
       const settlement = '/quoratepb.Settlement'
       const settled = await send(`${settlement}/Settle`, etcd.SettleRequest.encode({ revision }))
       expect(etcd.SettleResponse.decode(settled).complete).toBe(true)
