@@ -4,6 +4,7 @@ import { cleanUpOnSignals, isShuttingDown, runCleanups } from '../test/harness/c
 import { HELP, OptionError, type Options, parseOptions } from './options.ts'
 import { attacks } from './parts/attacks.ts'
 import { config, configModel } from './parts/config/index.ts'
+import { freePlan } from './parts/config/small-apps.ts'
 import { cost } from './parts/cost.ts'
 import { deletion } from './parts/deletion.ts'
 import { distance } from './parts/distance/index.ts'
@@ -39,6 +40,7 @@ function selectBenchmarks({ parts }: Options): Benchmark[] {
     ...(parts.has('rollout') || parts.has('rollout-live') ? [liveRollouts] : []),
     ...(parts.has('schemas') ? [schemas] : []),
     ...(parts.has('cost') ? [cost] : []),
+    ...(parts.has('free-plan') ? [freePlan] : []),
     ...(parts.has('year') ? [year] : []),
     ...(parts.has('scale') ? [scale] : []),
   ]

@@ -19,6 +19,7 @@ const PARTS = [
   'rollout-live',
   'schemas',
   'cost',
+  'free-plan',
   'year',
   'scale',
 ] as const
@@ -63,6 +64,7 @@ Benchmarks (default: all except year and scale):
              only its simulated runs, or only its runs in workerd
   schemas    CPU time per put under a schema and under another prefix, compared with no schemas
   cost       billable requests, rows and GB-seconds of typical workloads, on virtual time
+  free-plan  the daily usage of small apps, compared with the free plan's limits, on virtual time
   year       an app's rows, storage and dollars per day as its cluster ages, on virtual time
   scale      time, CPU time and memory of one member with very many keys, compared with etcd
 

@@ -58,6 +58,7 @@ export const FIELDS: Readonly<Record<string, string>> = {
   'PutRequest.ignore_lease': 'Keep the current lease and update only the value.',
   quorate_current_password:
     "The caller's current password. With it, a user needs no role to change their own password.",
+  quorate_passive: 'Quorate only. The call does not keep members warm.',
   quorate_message:
     'Quorate only. Stored with the revision. At most 1,024 bytes, and only at a transaction’s top level.',
   'IncrementRequest.by': 'The amount to add. The default is 0.',

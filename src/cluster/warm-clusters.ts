@@ -1,4 +1,4 @@
-/** Parses `QUORATE_KEEP_WARM`, which selects the members that stay in memory for their readers. */
+/** Parses `QUORATE_KEEP_WARM`, which selects the members that stay in memory for an app. */
 import { DEFAULT_CLUSTER, isName, splitCommaList } from './names.ts'
 
 /** The members that stay warm, by cluster name. */

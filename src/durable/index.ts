@@ -50,7 +50,7 @@ export interface MemberEnv extends MemoryEnv, Readonly<Partial<Record<SettingNam
    * placement. If empty, leadership moves to the member that receives the most writes.
    */
   readonly QUORATE_LEADERS?: string
-  /** The clusters that stay warm for their readers, or `off`. See cluster/warm-clusters.ts. */
+  /** The clusters that stay warm for an app, or `off`. See cluster/warm-clusters.ts. */
   readonly QUORATE_KEEP_WARM?: string
   /** The URL that a member fetches to discover its data center. Empty disables the lookup. */
   readonly QUORATE_TRACE_URL?: string

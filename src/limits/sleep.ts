@@ -17,8 +17,8 @@ export const SLEEP_AFTER_ROUND_TRIPS = 4
 export const PRELOAD_AFTER_MS = 10_000
 
 /**
- * How long a member that `QUORATE_KEEP_WARM` selects stays in memory and fresh after its last cache
- * refresh. If exceeded: it hibernates, and the next refresh waits for it to start. Test:
+ * How long a member that `QUORATE_KEEP_WARM` selects stays in memory after a store call or cache
+ * refresh. If exceeded: it hibernates, and the next call waits for it to start. Test:
  * `test/member/sleep/keep-warm.test.ts`
  */
 export const KEEP_WARM_MS = 3_600_000
@@ -28,6 +28,9 @@ export const KEEP_WARM_MS = 3_600_000
  * the platform hibernates an object, and below half of FRESH_MS.
  */
 export const KEEP_WARM_INTERVAL_MS = 9000
+
+/** How often a sleeping member tells the leader that it serves serializable reads. */
+export const KEEP_WARM_NOTICE_MS = 300_000
 
 /**
  * How long an awake member may go without a request. The platform evicts it after 70 seconds. If

@@ -69,6 +69,8 @@ export interface Limits {
   readonly clockLagMs: number
   /** Whether the members of the default cluster stay warm for their readers. */
   readonly keepsWarm: boolean
+  /** Whether they also stay warm for store calls, so that a sleeping leader sends pings. */
+  readonly countsStoreCalls?: boolean
   /** See repeating-faults.ts. */
   readonly repeatingFault: 'full database' | 'bug in apply' | null
 }

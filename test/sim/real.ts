@@ -1,6 +1,7 @@
 /** Creates the real member (src/member/) with a run's limits. Import it after `mutateSource`. */
 import * as limits from '../../src/limits.ts'
 import { Member } from '../../src/member/member.ts'
+import { KeepWarm } from '../../src/member/sleep/keep-warm.ts'
 import * as storeLimits from '../../src/mvcc/model/limits.ts'
 import { findLiveIndex } from '../../src/mvcc/tables/live-index.ts'
 import type { Ports } from '../../src/ports.ts'
@@ -70,9 +71,12 @@ export function limitsOf(l: Limits): Readonly<Record<string, number>> {
   }
 }
 
+const { onSuccess } = KeepWarm.prototype
+
 /** Sets the limits for all members. Call before each run. */
 export function applyLimits(l: Limits): void {
   set(limits, limitsOf(l))
+  KeepWarm.prototype.onSuccess = l.countsStoreCalls ? onSuccess : () => {}
   set(storeLimits, {
     HISTORY_ROW_BYTES: l.historyRowBytes,
     INLINE_VALUE_BYTES: l.inlineValueBytes,

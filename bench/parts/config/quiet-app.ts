@@ -1,5 +1,5 @@
 /** How long an app with little traffic waits for its configuration, and what that costs. */
-import { costInDollars, GB, mapUsage, type Usage } from '../../../src/base/billing.ts'
+import { costInDollars, FREE_PLAN, mapUsage, type Usage } from '../../../src/base/billing.ts'
 import { DEFAULT_CACHE_LIFETIME_MS } from '../../../src/limits.ts'
 import { Prng } from '../../../test/harness/prng.ts'
 import { atMost, type BenchmarkResult, count } from '../../report.ts'
@@ -14,15 +14,8 @@ import { ISOLATE_IDLE_MS, type Machine, type Platform } from './platform/platfor
 const MONTH_MS = 730 * 3_600_000
 /** The price of an HTTP request to a Worker, in dollars. */
 const WORKER_REQUEST_PRICE = 0.3e-6
-/** The daily limits of the free plan. */
-export const FREE_PLAN: Usage = {
-  requests: 100_000,
-  rowsWritten: 100_000,
-  rowsRead: 5_000_000,
-  awakeSeconds: 13_000 / GB,
-}
 const SINGLE_OBJECT_REGION = 'enam'
-const NOT_WARM = { QUORATE_KEEP_WARM: 'off' }
+export const NOT_WARM = { QUORATE_KEEP_WARM: 'off' }
 /** Reads that are not measured, so that the members and isolates reach a steady state. */
 const WARM_UP_READS = 30
 
@@ -88,7 +81,7 @@ function randomSite(prng: Prng): Place {
 }
 
 /** Runs `work`, and returns its result with the usage per day and the list price per month. */
-async function metered<T>(platform: Platform, work: () => Promise<T>) {
+export async function metered<T>(platform: Platform, work: () => Promise<T>) {
   const { time, usage: before, httpRequests } = platform
   const startedAt = time.now
   const result = await work()

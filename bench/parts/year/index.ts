@@ -1,9 +1,8 @@
 /** What an app costs per day as its cluster ages. The results are in docs/reference/pricing.md. */
 import { writeFileSync } from 'node:fs'
-import { costInDollars, GB, type Usage } from '../../../src/base/billing.ts'
+import { costInDollars, FREE_PLAN, GB, type Usage } from '../../../src/base/billing.ts'
 import type { Options } from '../../options.ts'
 import { type BenchmarkResult, number } from '../../report.ts'
-import { FREE_PLAN } from '../config/quiet-app.ts'
 import { drawPanels, type Panel } from './chart.ts'
 import { type Day, judgeDays, judgeLocks, measureDays } from './measure.ts'
 import { YEAR } from './schedule.ts'

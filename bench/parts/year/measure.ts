@@ -1,12 +1,11 @@
 /** Measures some days in the life of one deployment, and compares them with the targets. */
-import { mapUsage, type Usage } from '../../../src/base/billing.ts'
+import { FREE_PLAN, mapUsage, type Usage } from '../../../src/base/billing.ts'
 import { openStore } from '../../../src/mvcc/index.ts'
 import type { Disk } from '../../../test/harness/disk.ts'
 import type { Rows } from '../../../test/harness/row-meter.ts'
 import { atMost, number, type Verdict } from '../../report.ts'
 import { Deployment } from '../config/platform/deployment.ts'
 import type { Platform } from '../config/platform/platform.ts'
-import { FREE_PLAN } from '../config/quiet-app.ts'
 import { App, fillCachedPrefix, runCronJob, startIsolate } from './app.ts'
 import { replay } from './replay.ts'
 import { DAY_MS, type Plan } from './schedule.ts'

@@ -1,5 +1,9 @@
-/** `npm test -- year`: the year's app and targets, with a shorter TTL and less history. */
+/**
+ * `npm test -- year`: the year's app and targets, with a shorter TTL and less history, and the
+ * targets of `npm run bench -- free-plan`.
+ */
 import { meetsTarget, number } from '../../report.ts'
+import { judgeCron, judgePauses } from '../config/small-apps.ts'
 import { judgeDays, measureDays } from './measure.ts'
 import { DAY_MS, HOUR_MS, type Plan } from './schedule.ts'
 
@@ -16,6 +20,7 @@ const PLAN: Plan = {
 }
 
 const verdicts = judgeDays(await measureDays(PLAN, console.log), PLAN)
+verdicts.push(...(await judgeCron(12)), ...(await judgePauses()))
 for (const verdict of verdicts) {
   const { what, value, wanted } = verdict
   console.log(`${meetsTarget(verdict) ? 'ok' : 'MISSED'} ${what}: ${number(value)} (≤ ${wanted})`)

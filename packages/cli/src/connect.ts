@@ -1,7 +1,7 @@
 /** Creates clients from the global flags. */
 import { readFileSync } from 'node:fs'
-import { type Client, type ConnectOptions, connect as connectTo } from '@quorate/client'
-import { trimApiKey } from '@quorate/client/internal'
+import type { Client, ConnectOptions } from '@quorate/client'
+import { connectPassive, trimApiKey } from '@quorate/client/internal'
 import type { Command } from 'commander'
 import { CommandError, EXIT, fileError } from './errors.ts'
 import { fetchWith, type TLS } from './fetch.ts'
@@ -38,7 +38,7 @@ export async function clientTo(
   const send = fetchFor(globals)
   // A learner rejects logins, but accepts a token from any member of its cluster.
   const fetch: typeof send = (url, init) => send(url.replace(MEMBER_IN_LOGIN, ''), init)
-  return connectTo({
+  return connectPassive({
     urls,
     cluster: globals.clusterName,
     timeout: globals.commandTimeout,

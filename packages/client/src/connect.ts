@@ -116,20 +116,28 @@ const BINDING = bindingRule('{ url } or a binding declared in the Wrangler confi
  */
 export function connect(options: ConnectOptions): Client
 export function connect(binding: Binding | (() => Binding), options?: BindingOptions): Client
-export function connect(
-  target: ConnectOptions | Binding | (() => Binding),
-  bindingOptions: BindingOptions = {},
-): Client {
+export function connect(...args: ConnectArguments): Client {
+  return createClient(Caller, args)
+}
+
+type ConnectArguments = [ConnectOptions | Binding | (() => Binding), (BindingOptions | undefined)?]
+
+/** Checks the arguments of `connect`, and creates a client that calls through `CallerClass`. */
+export function createClient(CallerClass: typeof Caller, args: ConnectArguments): Client {
+  const [target, bindingOptions = {}] = args
   const isBound = usesBinding(target)
-  if (isBound) check('connect', arguments, { binding: () => {}, options: BINDING_OPTIONS })
-  else check('connect', arguments, { options: CONNECT_OPTIONS })
+  if (isBound) check('connect', args, { binding: () => {}, options: BINDING_OPTIONS })
+  else check('connect', args, { options: CONNECT_OPTIONS })
   const options: ConnectOptions = isBound ? bindingOptions : trimCredentials(target)
   const { prefix = '', timeout = 15_000, heartbeat = 30_000 } = options
   const transports = isBound
     ? [new BindingTransport(() => resolveBinding(target), heartbeat, bindingOptions.near)]
     : createTransports(target, heartbeat)
   const scope = isBound ? async () => scopeOfBinding(resolveBinding(target)) : scopeOf(options)
-  return new Client(new Caller(transports, options, timeout, scope), new KeySpace(toBytes(prefix)))
+  return new Client(
+    new CallerClass(transports, options, timeout, scope),
+    new KeySpace(toBytes(prefix)),
+  )
 }
 
 /** Reports whether `target` is a binding or a function. Throws if it is not options either. */

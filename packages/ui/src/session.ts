@@ -1,7 +1,7 @@
 /** The dashboard's session: the cluster, the user, and the keys that the user may read. */
 
-import { type CallOptions, type Client, connect, QuorateError } from '@quorate/client'
-import type { Cluster } from '@quorate/client/internal'
+import { type CallOptions, type Client, QuorateError } from '@quorate/client'
+import { type Cluster, connectPassive } from '@quorate/client/internal'
 import { Authenticate, RoleGet, Status, UserChangePassword, UserGet } from '@quorate/client/rpc'
 import { type Raw, type Span, toRaw } from './keys/raw.ts'
 import { idleSince } from './parts/idle.ts'
@@ -82,7 +82,7 @@ export async function resume(): Promise<Session | null> {
 
 /** Throws if the username or password is incorrect. */
 export async function logIn(name: string, password: string): Promise<Session | null> {
-  const client = connect({ url: clusterURL })
+  const client = connectPassive({ url: clusterURL })
   const { token } = await client.call(Authenticate, { name, password })
   return open({ user: name, token })
 }
@@ -99,7 +99,7 @@ export async function changePassword(
   password: string,
 ): Promise<void> {
   const request = { name: user ?? '', password, quorate_current_password: current }
-  await connect({ url: clusterURL, token }).call(UserChangePassword, request)
+  await connectPassive({ url: clusterURL, token }).call(UserChangePassword, request)
 }
 
 /** The keep-alive interval. A token expires after 300 s without use. */
@@ -143,7 +143,7 @@ async function currentRanges(client: Client, user: string, stored: Login['ranges
 }
 
 async function open({ user, token, ranges: stored }: Login): Promise<Session | null> {
-  const probe = connect({ url: clusterURL, token })
+  const probe = connectPassive({ url: clusterURL, token })
   try {
     // Any user may read the status. It needs no quorum, so the dashboard opens during an outage.
     await probe.call(Status, {})
@@ -162,8 +162,8 @@ async function open({ user, token, ranges: stored }: Login): Promise<Session | n
   const credentials = () => (token === undefined ? {} : { token: once(token, end) })
   return {
     ended,
-    client: connect({ url: clusterURL, session: true, ...credentials() }),
-    member: (name) => connect({ url: `${clusterURL}/members/${name}`, ...credentials() }),
+    client: connectPassive({ url: clusterURL, session: true, ...credentials() }),
+    member: (name) => connectPassive({ url: `${clusterURL}/members/${name}`, ...credentials() }),
     request: (path, init) => fetchOrThrow(`${clusterURL}${path}`, token, init),
     authorization: token,
     user: user ?? null,

@@ -115,6 +115,7 @@ export class CallDispatcher {
     const reply: Reply = (original) => {
       const response = withoutStaleDenial(this.#engine, call, original)
       this.#meter.onResponse(call, response)
+      if (!response.code) this.#engine.keepWarm.onSuccess(call)
       const audited = call.audited
         ? { ...response, user: user || access.userNameOrEmpty(call) }
         : response

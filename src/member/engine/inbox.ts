@@ -93,6 +93,7 @@ export class PeerInbox {
     for (const m of messages) if (m.from === from) this.#step(m)
     if (payload.lease) leases.onMessage(from, toU64(payload.boot), payload.lease)
     catchUp.onPeerState(from, payload)
+    this.#host.keepWarm.onPeer(from, payload)
   }
 
   /**
@@ -117,6 +118,7 @@ export class PeerInbox {
     if (batch.snapshot && from === this.#host.leader) safeMode.onSnapshotOffered()
     if (safeMode.hasWithdrawn || (safeMode.isActive && (batch.hash || batch.snapshot)))
       return IN_SAFE_MODE
+    if (batch.sleep || batch.logEnd) this.#host.keepWarm.onPeer(from, batch)
     if (batch.sleep) {
       this.#onContact(from)
       if (batch.lease) this.#host.leases.onMessage(from, toU64(batch.boot), batch.lease)
@@ -159,6 +161,7 @@ export class PeerInbox {
       const { boot = 0, from: self = 0 } = this.#host.peers.envelope(from)
       const wire: quorate.member.IPeerResponse = {
         ...this.#format.fields,
+        ...this.#host.keepWarm.fields,
         boot,
         from: self,
         messages: this.#host.peers.take(from).map(messageToWire),

@@ -92,6 +92,7 @@ export function openPeers(engine: Engine, ports: Ports): Peers {
     onBatch: (batch) => engine.turn(() => engine.inbox.onBatch(batch)),
     leaseMessage: (to) => engine.leases.messageFor(to),
     hasWaitingClients: (id) => engine.forwards.hasWaitingClients(id, engine.ticks),
+    warmth: () => engine.keepWarm.fields,
     formats: () => engine.format.fields,
     wake: () => engine.turn(() => {}),
     onUnreachable: (id) =>

@@ -73,12 +73,13 @@ export class Freshness {
 
   /**
    * Starts the next check if it is due, for a member that stays warm. No reader waits for it, so it
-   * wakes no voter, and it is not repeated if it fails.
+   * wakes no voter, and it is not repeated if it fails. Returns whether it has started one.
    */
-  extend(): void {
+  extend(): boolean {
     const now = this.#now()
-    if (this.#checks.length === 0 && now - this.#currentAt >= FRESH_MS / 2)
-      this.#start(now, NEVER_BEHIND)
+    const isDue = this.#checks.length === 0 && now - this.#currentAt >= FRESH_MS / 2
+    if (isDue) this.#start(now, NEVER_BEHIND)
+    return isDue
   }
 
   /** Calls `onUp`, outside a turn, if a voter responds in time. It does not wake Raft. */

@@ -30,6 +30,8 @@ export interface PeersParent {
   readonly colo: string
   /** Returns the cluster's format and the highest format that this code supports. */
   formats(): { readonly version: number; readonly maxFormat: number }
+  /** Returns the fields for keeping warm. */
+  warmth(): PeerBatch
   /** Returns the pending lease message, if any. */
   leaseMessage(to: MemberId): PeerBatch['lease']
   /** Reports whether clients may be waiting on this peer for a commit. */
@@ -270,6 +272,7 @@ export class Peers implements Part {
     return {
       ...(colo === '' ? {} : { colo }),
       ...this.#parent.formats(),
+      ...this.#parent.warmth(),
       cluster: idToWire(this.#parent.cluster),
       from: idToWire(this.#parent.id),
       to: idToWire(to),

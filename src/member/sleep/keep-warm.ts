@@ -1,60 +1,141 @@
 /**
- * Keeps a member in memory and fresh while it has readers, so that a cache refresh waits for
- * neither a cold start nor a freshness check. Raft stays asleep. See docs/internals/sleep.md.
+ * Keeps members in memory, so that calls wait for no cold start or election. A member with cached
+ * readers keeps itself warm and fresh. While an app uses the store, the leader keeps the others
+ * warm with pings, which write no rows. Raft stays asleep. See docs/internals/sleep.md.
  */
 import type { WarmClusters } from '../../cluster/warm-clusters.ts'
-import { KEEP_WARM_INTERVAL_MS, KEEP_WARM_MS } from '../../limits.ts'
+import { isStoreUse } from '../../etcd/store-use.ts'
+import { KEEP_WARM_INTERVAL_MS, KEEP_WARM_MS, KEEP_WARM_NOTICE_MS } from '../../limits.ts'
 import type { Clock } from '../../ports.ts'
+import type { quorate } from '../../proto/generated/member.js'
+import { toNumber } from '../../proto/int64.ts'
+import type { ConfState } from '../../raft/index.ts'
+import type { MemberId } from '../../types.ts'
 import type { Deadlines } from '../turn/deadlines.ts'
+
+/** Calls that follow a store call this closely are not examined, which saves CPU time. */
+const RESOLUTION_MS = 1000
+/** A member with readers contacts the leader at every other alarm, to check its freshness. */
+const PEER_READERS_MS = 2.5 * KEEP_WARM_INTERVAL_MS
+
+/** What members tell each other in every batch and its response. */
+type WarmFields = Pick<quorate.member.IPeerBatch, 'usedAt' | 'hasReaders'>
 
 /** The parts of the member that keeping warm depends on. */
 export interface KeepWarmHost {
-  readonly identity: { readonly clusterName: string }
+  readonly identity: { readonly id: MemberId; readonly clusterName: string }
+  readonly conf: ConfState
   readonly isLearner: boolean
+  readonly likelyLeader: MemberId
+  readonly asleep: boolean
   readonly deadlines: Deadlines
   readonly quota: { readonly isFull: boolean }
-  readonly freshness: { extend(): void }
+  readonly freshness: { extend(): boolean; ping(id: MemberId, onUp: () => void): void }
   turn(fn: () => void): void
 }
 
-/** Sets an alarm before the platform would hibernate the member. A restart forgets the readers. */
+/**
+ * Sets an alarm before the platform would hibernate the member. A restart forgets all use. Times
+ * are in epoch milliseconds.
+ */
 export class KeepWarm {
   readonly #host: KeepWarmHost
   readonly #clock: Clock
-  readonly #clusters: WarmClusters
-  /** No alarm is set for later than this time, in epoch milliseconds. */
-  #until = 0
+  readonly #selected: ReturnType<WarmClusters['get']>
+  /** When this member stops staying warm for its own cached readers. */
+  #readersUntil = 0
+  /** When the cluster stops staying warm for store calls. */
+  #storeUntil = 0
+  /** The time of the latest known store call, on the clock of the member that served it. */
+  #usedAt = 0
+  /** When this member last passed a store call of its own on to the leader. */
+  #noticeAt = Number.NEGATIVE_INFINITY
+  /** When each peer last reported that it keeps itself warm for its readers. */
+  readonly #peerReadersAt = new Map<MemberId, number>()
   #isRunning = false
 
   constructor(host: KeepWarmHost, clock: Clock, clusters: WarmClusters) {
     this.#host = host
     this.#clock = clock
-    this.#clusters = clusters
-    host.deadlines.register('keepWarm', () => {
-      host.freshness.extend()
-      this.#schedule()
-    })
+    this.#selected = clusters.get(host.identity.clusterName)
+    host.deadlines.register('keepWarm', (now) => this.#onAlarm(now))
+  }
+
+  get fields(): WarmFields {
+    const now = this.#clock.now()
+    if (now >= this.#storeUntil) return {}
+    return { usedAt: this.#usedAt, hasReaders: this.#isRunning && now < this.#readersUntil }
   }
 
   /** Called for each refresh that a reader was permitted to make, unless it is a hedge. */
   onRefresh(): void {
-    if (!this.#isSelected) return
-    this.#until = this.#clock.now() + KEEP_WARM_MS
-    if (this.#isRunning) return
+    this.#readersUntil = this.#clock.now() + KEEP_WARM_MS
+    this.#start()
+  }
+
+  /** Called for each call that has succeeded. */
+  onSuccess(call: quorate.member.ICall): void {
+    if (this.#selected === undefined) return
+    const now = this.#clock.now()
+    if (now + KEEP_WARM_MS < this.#storeUntil + RESOLUTION_MS || !isStoreUse(call)) return
+    const { asleep, likelyLeader, freshness } = this.#host
+    this.#recordUse(now)
+    if (asleep && now - this.#noticeAt < KEEP_WARM_NOTICE_MS) return
+    this.#noticeAt = now
+    // A sleeping member sends no heartbeats or responses that would carry the news.
+    if (asleep && !this.#isLeader) freshness.ping(likelyLeader, () => {})
+  }
+
+  /** Handles a peer's `fields`. A call counts once, so members cannot keep each other warm. */
+  onPeer(from: MemberId, { usedAt, hasReaders }: WarmFields): void {
+    if (toNumber(usedAt) > this.#usedAt) this.#recordUse(toNumber(usedAt))
+    if (hasReaders) this.#peerReadersAt.set(from, this.#clock.now())
+    else this.#peerReadersAt.delete(from)
+  }
+
+  /** Until now, timers have kept the members in memory, so store calls needed no alarm. */
+  onSleep(): void {
+    if (!this.#isRunning) this.#schedule(true)
+  }
+
+  #recordUse(at: number): void {
+    this.#usedAt = Math.max(this.#usedAt, at)
+    this.#storeUntil = Math.min(at, this.#clock.now()) + KEEP_WARM_MS
+    if (this.#host.asleep && this.#isLeader) this.#start()
+  }
+
+  #onAlarm(now: number): void {
+    const { asleep, conf, identity, freshness } = this.#host
+    const isChecking = now < this.#readersUntil + KEEP_WARM_INTERVAL_MS && freshness.extend()
+    this.#schedule()
+    if (!asleep || !this.#isLeader || now >= this.#storeUntil) return
+    const voters = isChecking ? [] : conf.voters.filter((id) => id !== identity.id)
+    const replicas = this.#selected === 'voters and replicas' ? conf.learners : []
+    for (const id of [...voters, ...replicas])
+      if (now >= (this.#peerReadersAt.get(id) ?? 0) + PEER_READERS_MS) freshness.ping(id, () => {})
+  }
+
+  get #isLeader(): boolean {
+    return this.#host.likelyLeader === this.#host.identity.id
+  }
+
+  get #isSelected(): boolean {
+    const members = this.#selected
+    return this.#host.isLearner ? members === 'voters and replicas' : members !== undefined
+  }
+
+  #start(): void {
+    if (this.#isRunning || !this.#isSelected) return
     this.#isRunning = true
     // Setting the alarm is a write, which would delay this turn's response, or fail it if the
     // account may write no more rows.
     this.#clock.setTimer(0, () => this.#host.turn(() => this.#schedule()))
   }
 
-  get #isSelected(): boolean {
-    const members = this.#clusters.get(this.#host.identity.clusterName)
-    return this.#host.isLearner ? members === 'voters and replicas' : members !== undefined
-  }
-
-  #schedule(): void {
+  #schedule(isAsleep = this.#host.asleep): void {
     const next = this.#clock.now() + KEEP_WARM_INTERVAL_MS
-    this.#isRunning = next <= this.#until && !this.#host.quota.isFull
+    const until = Math.max(this.#readersUntil, isAsleep && this.#isLeader ? this.#storeUntil : 0)
+    this.#isRunning = this.#isSelected && next <= until && !this.#host.quota.isFull
     if (this.#isRunning) this.#host.deadlines.set('keepWarm', next)
   }
 }

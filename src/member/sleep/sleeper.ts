@@ -55,6 +55,7 @@ export interface SleeperHost {
   readonly watches: Watches
   readonly physical: PhysicalCompaction
   readonly absent: AbsentMembers
+  readonly keepWarm: { onSleep(): void }
   readonly quota: { readonly isFull: boolean }
   readonly safeMode: { readonly isActive: boolean }
   readonly consensus: {
@@ -371,6 +372,7 @@ export class Sleeper {
     if (isNew || !consensus.isCommitSaved) consensus.saveLastLeader(this.#lastLeader)
     absent.beforeSleep()
     leases.onSleep()
+    this.#host.keepWarm.onSleep()
     deadlines.prepareForSleep()
     this.#releasePending = true
     this.meter.onSleep(reason)

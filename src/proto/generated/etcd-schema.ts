@@ -31,6 +31,7 @@ export interface Messages {
     readonly maxCreateRevision: bigint
     readonly quorateCache?: Messages['CachedCopy']
     readonly quorateNoCount: boolean
+    readonly quoratePassive: boolean
   }
   CachedCopy: {
     readonly clusterId: bigint
@@ -61,6 +62,7 @@ export interface Messages {
     readonly ignoreValue: boolean
     readonly ignoreLease: boolean
     readonly quorateMessage: string
+    readonly quoratePassive: boolean
   }
   PutResponse: {
     readonly header?: Messages['ResponseHeader']
@@ -71,6 +73,7 @@ export interface Messages {
     readonly rangeEnd: Uint8Array
     readonly prevKv: boolean
     readonly quorateMessage: string
+    readonly quoratePassive: boolean
   }
   DeleteRangeResponse: {
     readonly header?: Messages['ResponseHeader']
@@ -118,6 +121,7 @@ export interface Messages {
     readonly success: readonly Messages['RequestOp'][]
     readonly failure: readonly Messages['RequestOp'][]
     readonly quorateMessage: string
+    readonly quoratePassive: boolean
   }
   TxnResponse: {
     readonly header?: Messages['ResponseHeader']
@@ -760,6 +764,7 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'max_create_revision', number: 13, type: 'int64' },
     { name: 'quorate_cache', number: 100, type: 'CachedCopy' },
     { name: 'quorate_no_count', number: 101, type: 'bool' },
+    { name: 'quorate_passive', number: 111, type: 'bool' },
   ],
   CachedCopy: [
     { name: 'cluster_id', number: 1, type: 'uint64' },
@@ -790,6 +795,7 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'ignore_value', number: 5, type: 'bool' },
     { name: 'ignore_lease', number: 6, type: 'bool' },
     { name: 'quorate_message', number: 110, type: 'string' },
+    { name: 'quorate_passive', number: 111, type: 'bool' },
   ],
   PutResponse: [
     { name: 'header', number: 1, type: 'ResponseHeader' },
@@ -800,6 +806,7 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'range_end', number: 2, type: 'bytes' },
     { name: 'prev_kv', number: 3, type: 'bool' },
     { name: 'quorate_message', number: 110, type: 'string' },
+    { name: 'quorate_passive', number: 111, type: 'bool' },
   ],
   DeleteRangeResponse: [
     { name: 'header', number: 1, type: 'ResponseHeader' },
@@ -847,6 +854,7 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'success', number: 2, type: 'RequestOp', repeated: true },
     { name: 'failure', number: 3, type: 'RequestOp', repeated: true },
     { name: 'quorate_message', number: 110, type: 'string' },
+    { name: 'quorate_passive', number: 111, type: 'bool' },
   ],
   TxnResponse: [
     { name: 'header', number: 1, type: 'ResponseHeader' },

@@ -4232,6 +4232,12 @@ export namespace quorate {
             /** PeerBatch maxFormat. */
             maxFormat: number;
 
+            /** PeerBatch usedAt. */
+            usedAt: (number|Long);
+
+            /** PeerBatch hasReaders. */
+            hasReaders: boolean;
+
             /** PeerBatch request. */
             request?: ("introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe"|"logEnd");
 
@@ -4316,6 +4322,12 @@ export namespace quorate {
                 /** PeerBatch maxFormat */
                 maxFormat?: (number|null);
 
+                /** PeerBatch usedAt */
+                usedAt?: (number|Long|null);
+
+                /** PeerBatch hasReaders */
+                hasReaders?: (boolean|null);
+
                 /** PeerBatch request */
                 request?: ("introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe"|"logEnd");
 
@@ -4344,6 +4356,8 @@ export namespace quorate {
               colo?: string|null;
               removal?: quorate.member.Removal.$Shape|null;
               maxFormat?: number|null;
+              usedAt?: number|Long|null;
+              hasReaders?: boolean|null;
               $unknowns?: Uint8Array[];
             } & (
               ({ request?: undefined; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null; logEnd?: null }|{ request?: "introduce"; introduce: quorate.member.Introduce.$Shape; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null; logEnd?: null }|{ request?: "snapshot"; introduce?: null; snapshot: quorate.member.SnapshotStep.$Shape; uninitialized?: null; sleep?: null; hash?: null; wipe?: null; logEnd?: null }|{ request?: "uninitialized"; introduce?: null; snapshot?: null; uninitialized: quorate.member.CheckUninitialized.$Shape; sleep?: null; hash?: null; wipe?: null; logEnd?: null }|{ request?: "sleep"; introduce?: null; snapshot?: null; uninitialized?: null; sleep: quorate.member.Sleep.$Shape; hash?: null; wipe?: null; logEnd?: null }|{ request?: "hash"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash: quorate.member.HashRequest.$Shape; wipe?: null; logEnd?: null }|{ request?: "wipe"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe: quorate.member.Wipe.$Shape; logEnd?: null }|{ request?: "logEnd"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null; logEnd: quorate.member.LogEndRequest.$Shape })
@@ -6148,6 +6162,12 @@ export namespace quorate {
             /** PeerResponse maxFormat. */
             maxFormat: number;
 
+            /** PeerResponse usedAt. */
+            usedAt: (number|Long);
+
+            /** PeerResponse hasReaders. */
+            hasReaders: boolean;
+
             /**
              * Encodes the specified PeerResponse message. Does not implicitly {@link quorate.member.PeerResponse.verify|verify} messages.
              * @param message PeerResponse message or plain object to encode
@@ -6228,6 +6248,12 @@ export namespace quorate {
 
                 /** PeerResponse maxFormat */
                 maxFormat?: (number|null);
+
+                /** PeerResponse usedAt */
+                usedAt?: (number|Long|null);
+
+                /** PeerResponse hasReaders */
+                hasReaders?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -10721,6 +10721,8 @@ export const quorate = $root.quorate = (() => {
              * @property {string|null} [colo] PeerBatch colo
              * @property {quorate.member.Removal.$Properties|null} [removal] PeerBatch removal
              * @property {number|null} [maxFormat] PeerBatch maxFormat
+             * @property {number|Long|null} [usedAt] PeerBatch usedAt
+             * @property {boolean|null} [hasReaders] PeerBatch hasReaders
              * @property {"introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe"|"logEnd"} [request] PeerBatch request
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -10755,6 +10757,8 @@ export const quorate = $root.quorate = (() => {
              *   colo?: string|null;
              *   removal?: quorate.member.Removal.$Shape|null;
              *   maxFormat?: number|null;
+             *   usedAt?: number|Long|null;
+             *   hasReaders?: boolean|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
              *   ({ request?: undefined; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null; logEnd?: null }|{ request?: "introduce"; introduce: quorate.member.Introduce.$Shape; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null; logEnd?: null }|{ request?: "snapshot"; introduce?: null; snapshot: quorate.member.SnapshotStep.$Shape; uninitialized?: null; sleep?: null; hash?: null; wipe?: null; logEnd?: null }|{ request?: "uninitialized"; introduce?: null; snapshot?: null; uninitialized: quorate.member.CheckUninitialized.$Shape; sleep?: null; hash?: null; wipe?: null; logEnd?: null }|{ request?: "sleep"; introduce?: null; snapshot?: null; uninitialized?: null; sleep: quorate.member.Sleep.$Shape; hash?: null; wipe?: null; logEnd?: null }|{ request?: "hash"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash: quorate.member.HashRequest.$Shape; wipe?: null; logEnd?: null }|{ request?: "wipe"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe: quorate.member.Wipe.$Shape; logEnd?: null }|{ request?: "logEnd"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null; logEnd: quorate.member.LogEndRequest.$Shape })
@@ -10929,6 +10933,22 @@ export const quorate = $root.quorate = (() => {
              */
             PeerBatch.prototype.maxFormat = 0;
 
+            /**
+             * PeerBatch usedAt.
+             * @member {number|Long} usedAt
+             * @memberof quorate.member.PeerBatch
+             * @instance
+             */
+            PeerBatch.prototype.usedAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * PeerBatch hasReaders.
+             * @member {boolean} hasReaders
+             * @memberof quorate.member.PeerBatch
+             * @instance
+             */
+            PeerBatch.prototype.hasReaders = false;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -10986,6 +11006,10 @@ export const quorate = $root.quorate = (() => {
                     $root.quorate.member.Sleep.encode(message.sleep, writer.uint32(/* id 12, wireType 2 =*/98).fork(), _depth + 1).ldelim();
                 if (message.noState != null && $Object.hasOwnProperty.call(message, "noState") && message.noState !== false)
                     writer.uint32(/* id 13, wireType 0 =*/104).bool(message.noState);
+                if (message.usedAt != null && $Object.hasOwnProperty.call(message, "usedAt") && (typeof message.usedAt === "object" ? message.usedAt.low || message.usedAt.high : message.usedAt !== 0))
+                    writer.uint32(/* id 14, wireType 0 =*/112).uint64(message.usedAt);
+                if (message.hasReaders != null && $Object.hasOwnProperty.call(message, "hasReaders") && message.hasReaders !== false)
+                    writer.uint32(/* id 15, wireType 0 =*/120).bool(message.hasReaders);
                 if (message.removal != null && $Object.hasOwnProperty.call(message, "removal"))
                     $root.quorate.member.Removal.encode(message.removal, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                 if (message.colo != null && $Object.hasOwnProperty.call(message, "colo") && message.colo !== "")
@@ -11190,6 +11214,24 @@ export const quorate = $root.quorate = (() => {
                                 message.maxFormat = value;
                             else
                                 delete message.maxFormat;
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.usedAt = value;
+                            else
+                                delete message.usedAt;
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasReaders = value;
+                            else
+                                delete message.hasReaders;
                             continue;
                         }
                     }
@@ -15828,6 +15870,8 @@ export const quorate = $root.quorate = (() => {
              * @property {quorate.member.HashResponse.$Properties|null} [hash] PeerResponse hash
              * @property {quorate.member.LogEnd.$Properties|null} [logEnd] PeerResponse logEnd
              * @property {number|null} [maxFormat] PeerResponse maxFormat
+             * @property {number|Long|null} [usedAt] PeerResponse usedAt
+             * @property {boolean|null} [hasReaders] PeerResponse hasReaders
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -16012,6 +16056,22 @@ export const quorate = $root.quorate = (() => {
              */
             PeerResponse.prototype.maxFormat = 0;
 
+            /**
+             * PeerResponse usedAt.
+             * @member {number|Long} usedAt
+             * @memberof quorate.member.PeerResponse
+             * @instance
+             */
+            PeerResponse.prototype.usedAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * PeerResponse hasReaders.
+             * @member {boolean} hasReaders
+             * @memberof quorate.member.PeerResponse
+             * @instance
+             */
+            PeerResponse.prototype.hasReaders = false;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -16060,6 +16120,10 @@ export const quorate = $root.quorate = (() => {
                     $root.quorate.member.LeaseMessage.encode(message.lease, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                 if (message.noState != null && $Object.hasOwnProperty.call(message, "noState") && message.noState !== false)
                     writer.uint32(/* id 13, wireType 0 =*/104).bool(message.noState);
+                if (message.usedAt != null && $Object.hasOwnProperty.call(message, "usedAt") && (typeof message.usedAt === "object" ? message.usedAt.low || message.usedAt.high : message.usedAt !== 0))
+                    writer.uint32(/* id 14, wireType 0 =*/112).uint64(message.usedAt);
+                if (message.hasReaders != null && $Object.hasOwnProperty.call(message, "hasReaders") && message.hasReaders !== false)
+                    writer.uint32(/* id 15, wireType 0 =*/120).bool(message.hasReaders);
                 if (message.incarnation != null && $Object.hasOwnProperty.call(message, "incarnation") && (typeof message.incarnation === "object" ? message.incarnation.low || message.incarnation.high : message.incarnation !== 0))
                     writer.uint32(/* id 20, wireType 1 =*/161).fixed64(message.incarnation);
                 if (message.removedMember != null && $Object.hasOwnProperty.call(message, "removedMember"))
@@ -16268,6 +16332,24 @@ export const quorate = $root.quorate = (() => {
                                 message.maxFormat = value;
                             else
                                 delete message.maxFormat;
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.usedAt = value;
+                            else
+                                delete message.usedAt;
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasReaders = value;
+                            else
+                                delete message.hasReaders;
                             continue;
                         }
                     }

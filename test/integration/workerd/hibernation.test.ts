@@ -25,6 +25,8 @@ import { type Server, startServer, useServer, WAIT_MS } from './server.ts'
 const IDLE_MS = 11_000
 /** Lease TTLs in seconds. The first outlasts sleep and eviction unless the machine stalls. */
 const TTLS = [15, 30, 60]
+/** An app's put would keep the default cluster in memory. */
+const PASSIVE_PUT = { key: b64('a'), value: b64('1'), quorate_passive: true }
 
 const server = useServer('--verbose')
 
@@ -102,12 +104,12 @@ describe.concurrent('an idle cluster', { timeout: 3 * WAIT_MS }, () => {
     // server, because the other tests would wake that cluster.
     const ownServer = await startServer(context.onTestFinished, '--verbose')
     const { url } = ownServer
-    await call(url, 'kv/put', { key: b64('a'), value: b64('1') })
+    await call(url, 'kv/put', PASSIVE_PUT)
     const watches = await watchAtEachMember(url, 'b', context)
     // A write keeps the members awake for only a second, which may be over before they are polled.
     let busy: MemberState[] = []
     const areAwake = async (): Promise<boolean> => {
-      await call(url, 'kv/put', { key: b64('a'), value: b64('1') })
+      await call(url, 'kv/put', PASSIVE_PUT)
       busy = await readMemberStates(url)
       return busy.every(({ awake }) => awake)
     }
@@ -138,7 +140,7 @@ describe.concurrent('an idle cluster', { timeout: 3 * WAIT_MS }, () => {
   test('keeps only a default member with a reader in memory, asleep', async (context) => {
     const { url } = await startServer(context.onTestFinished)
     const readAndWait = async (cluster: string) => {
-      await call(cluster, 'kv/put', { key: b64('a'), value: b64('1') })
+      await call(cluster, 'kv/put', PASSIVE_PUT)
       const before = await untilAsleep(cluster)
       const refresh = { key: b64('a'), serializable: true, quorate_cache: {} }
       await call(`${cluster}/members/m2`, 'kv/range', refresh)
@@ -152,6 +154,17 @@ describe.concurrent('an idle cluster', { timeout: 3 * WAIT_MS }, () => {
     await context.expect
       .poll(() => Promise.all(clusters.map(readAndWait)), { timeout: 2 * WAIT_MS })
       .toEqual(expected)
+  })
+
+  test('keeps all default voters in memory after a put', async (context) => {
+    const { url } = await startServer(context.onTestFinished)
+    const putAndWait = async () => {
+      await call(`${url}/members/m2`, 'kv/put', { key: b64('a') })
+      const before = await untilAsleep(url)
+      await sleep(2 * IDLE_MS)
+      return stillInMemory(before, await readMemberStates(url))
+    }
+    await context.expect.poll(putAndWait, { timeout: 2 * WAIT_MS }).toEqual(MEMBERS)
   })
 
   test('expires a lease by an alarm after all members were evicted', async (context) => {

@@ -1,4 +1,4 @@
-/** A member with readers stays in memory and fresh, while Raft sleeps. */
+/** Members stay in memory for readers and store calls, while Raft sleeps. */
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { parseWarmClusters } from '../../../src/cluster/warm-clusters.ts'
 import { KEEP_WARM_INTERVAL_MS, KEEP_WARM_MS } from '../../../src/limits.ts'
@@ -21,7 +21,7 @@ function createCluster(setting = ''): Cluster {
   const warmClusters = parseWarmClusters(setting) ?? expect.unreachable()
   const cluster = new Cluster({ exact: true, latencyMs: 50, config: { warmClusters } })
   onTestFinished(() => cluster.dispose())
-  cluster.m1.put('k1')
+  cluster.m1.call(call(Method.PUT, etcd.PutRequest, { key: bytes('k1'), quoratePassive: true }))
   cluster.sleep()
   return cluster
 }
@@ -50,7 +50,7 @@ const NOTHING = { alarms: 0, requests: 0, rows: 0, wakes: 0 }
 function staysWarm(cluster: Cluster, member: ClusterMember, request: ICall = REFRESH): boolean {
   member.tryCall(request)
   cluster.run(60_000)
-  return member.disk.alarm !== null
+  return cluster.members.some(({ disk }) => disk.alarm !== null)
 }
 
 test('a member serves a refresh at once, at any time in the hour after the last one', () => {
@@ -89,12 +89,33 @@ test('a refresh is served before the alarm is written, and later ones do not mov
   expect(m2.alarmsSet).toBe(1)
 })
 
-test.each<[string, ICall]>([
+type NamedCall = [string, ICall]
+
+function storeCalls(mark = {}): NamedCall[] {
+  const key = bytes('k1')
+  const read = (request: object) => call(Method.RANGE, etcd.RangeRequest, { ...request, ...mark })
+  const success = [{ requestPut: { key } }]
+  return [
+    ['a put', call(Method.PUT, etcd.PutRequest, { key, ...mark })],
+    ['a delete', call(Method.DELETE_RANGE, etcd.DeleteRangeRequest, { key, ...mark })],
+    ['a transaction', call(Method.TXN, etcd.TxnRequest, { success, ...mark })],
+    ['a linearizable get', read({ key })],
+    ['a serializable get', read({ key, serializable: true })],
+    ['a linearizable refresh', read(range)],
+  ]
+}
+
+test.each<NamedCall>([
   ['a hedge', { ...REFRESH, hedge: true }],
   ['a refresh without permission', { ...REFRESH, authRequired: true }],
-  ['a linearizable refresh', call(Method.RANGE, etcd.RangeRequest, range)],
-  ['a serializable get', get('k1', { serializable: true })],
-  ['a linearizable get', get('k1')],
+  ...storeCalls({ quoratePassive: true }).map(([name, c]): NamedCall => [`${name} by a tool`, c]),
+  ...storeCalls().map(([name, c]): NamedCall => [`${name}, denied,`, { ...c, authRequired: true }]),
+  [
+    'a transaction without keys',
+    call(Method.TXN, etcd.TxnRequest, { success: [{ requestTxn: {} }] }),
+  ],
+  ['a keepalive', call(Method.LEASE_KEEP_ALIVE, etcd.LeaseKeepAliveRequest, { ID: 7 })],
+  ["etcdctl's health check", get('health')],
   ['a scrape', metrics],
 ])('%s does not keep a member warm', (_, request) => {
   const cluster = createCluster()
@@ -110,7 +131,9 @@ test.each([
   const cluster = createCluster(setting)
   const replica = cluster.addReplica('oc')
   cluster.sleep()
-  expect([cluster.m2, replica].map((member) => staysWarm(cluster, member))).toEqual(expected)
+  const members = [cluster.m2, replica]
+  for (const member of members) staysWarm(cluster, member)
+  expect(members.map(({ disk }) => disk.alarm !== null)).toEqual(expected)
 })
 
 test.each(['Off', 'off,default', '+replicas', 'default+voters'])('"%s" is invalid', (setting) => {
@@ -128,6 +151,83 @@ test('a member whose database is full sets no alarm', () => {
   const cluster = createCluster()
   vi.spyOn(cluster.m2.liveEngine.quota, 'isFull', 'get').mockReturnValue(true)
   expect(staysWarm(cluster, cluster.m2)).toBe(false)
+})
+
+describe('store calls', () => {
+  const LOCAL_GET = get('k1', { serializable: true })
+  /** The leader's alarms, and its pings of both followers. */
+  const WARM = { ...NOTHING, alarms: 10, requests: 20 }
+
+  function tenIntervals(cluster: Cluster) {
+    cluster.run(60_000)
+    return usage(cluster, 10 * KEEP_WARM_INTERVAL_MS)
+  }
+
+  describe.each(['m1', 'm2'] as const)('at %s', (name) => {
+    test.each(storeCalls())('%s keeps the voters warm', (_, request) => {
+      const cluster = createCluster()
+      cluster[name].call(request)
+      expect(tenIntervals(cluster)).toEqual(WARM)
+    })
+  })
+
+  test.each([
+    ['', WARM],
+    ['default+replicas', { ...WARM, requests: 30 }],
+    ['off', NOTHING],
+    ['shop', NOTHING],
+  ])('a get at a replica of an evicted cluster, with the setting "%s"', (setting, expected) => {
+    const cluster = createCluster(setting)
+    const replica = cluster.addReplica('oc')
+    cluster.sleep()
+    cluster.evict()
+    replica.call(LOCAL_GET)
+    expect(tenIntervals(cluster)).toEqual(expected)
+  })
+
+  test('all activity ends an hour after the last one, even if other calls wake the cluster', () => {
+    const cluster = createCluster()
+    cluster.m2.put('k1')
+    cluster.run(KEEP_WARM_MS / 2)
+    cluster.m3.call(LOCAL_GET)
+    cluster.run(KEEP_WARM_MS - 180_000)
+    // The leader learns of the last call again.
+    cluster.leader.evict()
+    cluster.m2.call(get('health'))
+    expect(tenIntervals(cluster)).toEqual(WARM)
+    expect(tenIntervals(cluster)).toEqual(NOTHING)
+    expect(usage(cluster, 24 * KEEP_WARM_MS)).toEqual(NOTHING)
+  })
+
+  test('a sleeping follower reports many gets with one request', () => {
+    const cluster = createCluster()
+    const { requests } = cluster.net
+    for (let i = 0; i < 4; i++) {
+      cluster.m2.call(LOCAL_GET)
+      cluster.run(2000)
+    }
+    expect(cluster.net.requests - requests).toBe(1)
+  })
+
+  test('a busy cluster sets no alarm', () => {
+    const cluster = createCluster()
+    for (let i = 0; i < 30; i++) {
+      cluster.m1.put('k1')
+      cluster.run(500)
+    }
+    expect(cluster.alarmsSet).toBe(0)
+  })
+
+  test.each([
+    [['m1'], WARM],
+    [['m2'], { ...WARM, alarms: 20 }],
+    [['m1', 'm2', 'm3'], { ...WARM, alarms: 30, requests: 30 }],
+  ] as const)('with readers at %j, the leader sends no needless ping', (names, expected) => {
+    const cluster = createCluster()
+    cluster.m1.put('k1')
+    for (const name of names) cluster[name].call(REFRESH)
+    expect(tenIntervals(cluster)).toEqual(expected)
+  })
 })
 
 describe('with a failed peer', () => {

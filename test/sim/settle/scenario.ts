@@ -56,6 +56,9 @@ interface SettledWrite {
   readonly unconfirmed?: readonly string[]
 }
 
+/** Up to this seed, only cached readers keep members warm. */
+const LAST_READERS_ONLY_SEED = 110n
+
 /** About one seed in 20 simulates settled writes. */
 export function isSettleSeed(seed: bigint): boolean {
   return new Prng(seed, 'settle').chance(0.06)
@@ -67,7 +70,11 @@ export async function runSettle(options: RunOptions): Promise<RunResult> {
   const faults = new FaultCounts()
   const trace = new Trace(options.print)
   // This scenario does not cover upgrades.
-  const limits = { ...drawLimits(new Prng(seed, 'shape'), seed), oldCodeIncarnations: 0 }
+  const limits = {
+    ...drawLimits(new Prng(seed, 'shape'), seed),
+    oldCodeIncarnations: 0,
+    countsStoreCalls: seed > LAST_READERS_ONLY_SEED,
+  }
   options.applyLimits(limits)
   const net = new Network(loop, new Prng(seed, 'network'), faults, trace)
   const scenario = new Scenario({ seed, loop, net, faults, trace, limits, createMember })

@@ -6,7 +6,7 @@ import { scriptAt, WORKER_CONDITIONS } from '../../../../test/sim/deployment/run
 import { centerOf } from './geography.ts'
 import { type Machine, Platform, type PlatformOptions, ROOT_PASSWORD } from './platform.ts'
 
-const ORIGIN = 'https://quorate.example.com'
+export const ORIGIN = 'https://quorate.example.com'
 export const USER = 'app'
 /** Long enough for the members to sleep and hibernate, in milliseconds. */
 export const QUIET_MS = 60_000

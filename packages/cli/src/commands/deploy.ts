@@ -102,7 +102,7 @@ and all users. To also create a missing cluster or user, pass --endpoints and --
     )
     .option(
       '--keep-warm <clusters>',
-      'clusters that stay in memory while they have readers, such as "default+replicas,shop", or "off" (default: "default" in production, and otherwise "off")',
+      'clusters that stay in memory while an app uses them, such as "default+replicas,shop", or "off" (default: "default" in production, and otherwise "off")',
       checkKeepWarm,
     )
     .addOption(jurisdictionOption())

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { readdirSync, watch } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { connect } from '@quorate/client'
+import { connectPassive } from '@quorate/client/internal'
 import { checkWrangler } from '@quorate/server/toolchain'
 import { type Command, Option } from 'commander'
 import { findProjectFile, loadProject } from '../config/project.ts'
@@ -42,7 +42,7 @@ export function register(program: Command): void {
     .action(async (_, { sync: url }: { readonly sync?: string }) => {
       if (url)
         return syncProject(
-          connect({ url, session: false, timeout: SYNC_TIMEOUT_MS }),
+          connectPassive({ url, session: false, timeout: SYNC_TIMEOUT_MS }),
           await loadProject(),
         )
       // Commander drops the "--" if no unknown option precedes it.

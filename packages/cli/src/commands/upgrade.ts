@@ -1,6 +1,7 @@
 /** Shows and finalizes upgrades. See docs/guides/upgrading.md. */
 
 import type { Command } from 'commander'
+import { FREE_PLAN } from '../../../../src/base/billing.ts'
 import { AdminError, adminRequest, type ClusterList, clusterPath } from '../admin-api.ts'
 import { CommandError, notConfirmed } from '../errors.ts'
 import { type Globals, globalsOf } from '../globals.ts'
@@ -45,9 +46,6 @@ type Upgrade = ClusterUpgrade | UnknownUpgrade
 
 /** How many clusters are queried at a time. */
 const CONCURRENCY = 8
-/** The daily limits of Cloudflare's free plan. */
-const FREE_ROWS_READ = 5_000_000
-const FREE_ROWS_WRITTEN = 100_000
 const JSON_HELP = 'print JSON, like -w json'
 
 export function register(program: Command): void {
@@ -159,8 +157,8 @@ function formatCosts(costs: readonly IndexCost[]): string {
   const rows = (count: number, limit: number) =>
     `${count.toLocaleString('en-US')} (${Math.ceil((100 * count) / limit)}% of the free plan's daily limit)`
   return `After finalizing, each member pauses in turn to index its live keys. In total, this costs:
-  Rows written  ${rows(total('rows_written'), FREE_ROWS_WRITTEN)}
-  Rows read     at most ${rows(total('max_rows_read'), FREE_ROWS_READ)}
+  Rows written  ${rows(total('rows_written'), FREE_PLAN.rowsWritten)}
+  Rows read     at most ${rows(total('max_rows_read'), FREE_PLAN.rowsRead)}
   Storage       about ${Math.ceil(total('bytes') / 1e6)} MB, or more if keys are longer than 40 bytes
 On the free plan, reaching a daily limit makes calls fail until 00:00 UTC.
 `

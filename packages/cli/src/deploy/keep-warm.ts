@@ -39,5 +39,5 @@ export function describeKeepWarm(plan: KeepWarmPlan, current?: string): string {
   if (clusters.size === 0)
     return 'No member stays warm, so a quiet app waits for cold starts. In production, use --keep-warm default.'
   const members = [...clusters].map(([name, which]) => `the ${which} of ${name}`).join(', ')
-  return `Warm for an hour after a cached read: ${members}. To save requests, use --keep-warm off.`
+  return `Warm for an hour after each use: ${members}. To save requests, use --keep-warm off.`
 }

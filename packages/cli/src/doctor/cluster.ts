@@ -73,7 +73,7 @@ export async function clusterFindings(
     `${url}${serverVersion ? clusterPath(globalsOf(command).clusterName) : ''}/v3/kv/range`,
     {
       method: 'POST',
-      body: JSON.stringify({ key: KEY.toString('base64') }),
+      body: JSON.stringify({ key: KEY.toString('base64'), quorate_passive: true }),
       signal: signal(),
     },
   ).catch(() => null)

@@ -46,7 +46,7 @@ test('the first deploy creates the Worker, a password, and the user that init bi
     `Target: production (${url})\n`,
   )
   expect((await quorate('put', 'a', '1', '--env', 'staging')).code).toBe(128)
-  expect(out).toContain('Warm for an hour after a cached read: the voters of default.')
+  expect(out).toContain('Warm for an hour after each use: the voters of default.')
   expect(out).toContain(`\n  ${password}\n`)
   expect(out).toContain('quorate verify --env production\n')
   expect(out).toContain('quorate init --service quorate --app-user app\n')
@@ -112,7 +112,7 @@ test("only production's Worker stays warm, until --keep-warm changes that", asyn
     const { out, err } = await quorate('deploy', '--env', 'staging', ...flags)
     return [keepWarmOf(account()), /^(No member stays warm|Warm.*?\.)/m.exec(out)?.[0] ?? err]
   }
-  const warm = 'Warm for an hour after a cached read: the voters and replicas of shop.'
+  const warm = 'Warm for an hour after each use: the voters and replicas of shop.'
   expect(await deploy()).toEqual(['off', 'No member stays warm'])
   expect(await deploy('--keep-warm', 'shop+replicas')).toEqual(['shop+replicas', warm])
   expect(await deploy()).toEqual(['shop+replicas', warm])

@@ -62,7 +62,8 @@ export class LockHandle {
     this.fence = fence
     this.lease = lease
     renewalChecks.set(lease, async (context) => {
-      const { kvs } = await caller.call(Range, { key, keys_only: true }, context)
+      const request = { key, keys_only: true, quorate_passive: true }
+      const { kvs } = await caller.call(Range, request, context)
       if (kvs[0]?.create_revision !== fence) throw lockLostError()
     })
   }

@@ -86,6 +86,7 @@ export interface RangeRequest {
   readonly max_create_revision: bigint
   readonly quorate_cache?: CachedCopy
   readonly quorate_no_count: boolean
+  readonly quorate_passive: boolean
 }
 export const RangeRequest: Message<RangeRequest> = {
   key: [1, 'bytes'],
@@ -103,6 +104,7 @@ export const RangeRequest: Message<RangeRequest> = {
   max_create_revision: [13, 'int64'],
   quorate_cache: [100, () => CachedCopy],
   quorate_no_count: [101, 'bool'],
+  quorate_passive: [111, 'bool'],
 }
 
 export interface CachedCopy {
@@ -159,6 +161,7 @@ export interface PutRequest {
   readonly ignore_value: boolean
   readonly ignore_lease: boolean
   readonly quorate_message: string
+  readonly quorate_passive: boolean
 }
 export const PutRequest: Message<PutRequest> = {
   key: [1, 'bytes'],
@@ -168,6 +171,7 @@ export const PutRequest: Message<PutRequest> = {
   ignore_value: [5, 'bool'],
   ignore_lease: [6, 'bool'],
   quorate_message: [110, 'string'],
+  quorate_passive: [111, 'bool'],
 }
 
 export interface PutResponse {
@@ -184,12 +188,14 @@ export interface DeleteRangeRequest {
   readonly range_end: Uint8Array
   readonly prev_kv: boolean
   readonly quorate_message: string
+  readonly quorate_passive: boolean
 }
 export const DeleteRangeRequest: Message<DeleteRangeRequest> = {
   key: [1, 'bytes'],
   range_end: [2, 'bytes'],
   prev_kv: [3, 'bool'],
   quorate_message: [110, 'string'],
+  quorate_passive: [111, 'bool'],
 }
 
 export interface DeleteRangeResponse {
@@ -285,12 +291,14 @@ export interface TxnRequest {
   readonly success: readonly RequestOp[]
   readonly failure: readonly RequestOp[]
   readonly quorate_message: string
+  readonly quorate_passive: boolean
 }
 export const TxnRequest: Message<TxnRequest> = {
   compare: [1, () => Compare, 'list'],
   success: [2, () => RequestOp, 'list'],
   failure: [3, () => RequestOp, 'list'],
   quorate_message: [110, 'string'],
+  quorate_passive: [111, 'bool'],
 }
 
 export interface TxnResponse {

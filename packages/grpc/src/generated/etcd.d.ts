@@ -231,6 +231,9 @@ export namespace etcd {
         /** RangeRequest quorateNoCount. */
         quorateNoCount: boolean;
 
+        /** RangeRequest quoratePassive. */
+        quoratePassive: boolean;
+
         /**
          * Encodes the specified RangeRequest message. Does not implicitly {@link etcd.RangeRequest.verify|verify} messages.
          * @param message RangeRequest message or plain object to encode
@@ -299,6 +302,9 @@ export namespace etcd {
 
             /** RangeRequest quorateNoCount */
             quorateNoCount?: (boolean|null);
+
+            /** RangeRequest quoratePassive */
+            quoratePassive?: (boolean|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

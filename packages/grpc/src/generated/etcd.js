@@ -470,6 +470,7 @@ export const etcd = $root.etcd = (() => {
          * @property {number|Long|null} [maxCreateRevision] RangeRequest maxCreateRevision
          * @property {etcd.CachedCopy.$Properties|null} [quorateCache] RangeRequest quorateCache
          * @property {boolean|null} [quorateNoCount] RangeRequest quorateNoCount
+         * @property {boolean|null} [quoratePassive] RangeRequest quoratePassive
          * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
          */
 
@@ -622,6 +623,14 @@ export const etcd = $root.etcd = (() => {
         RangeRequest.prototype.quorateNoCount = false;
 
         /**
+         * RangeRequest quoratePassive.
+         * @member {boolean} quoratePassive
+         * @memberof etcd.RangeRequest
+         * @instance
+         */
+        RangeRequest.prototype.quoratePassive = false;
+
+        /**
          * Encodes the specified RangeRequest message. Does not implicitly {@link etcd.RangeRequest.verify|verify} messages.
          * @function encode
          * @memberof etcd.RangeRequest
@@ -667,6 +676,8 @@ export const etcd = $root.etcd = (() => {
                 $root.etcd.CachedCopy.encode(message.quorateCache, writer.uint32(/* id 100, wireType 2 =*/802).fork(), _depth + 1).ldelim();
             if (message.quorateNoCount != null && $Object.hasOwnProperty.call(message, "quorateNoCount") && message.quorateNoCount !== false)
                 writer.uint32(/* id 101, wireType 0 =*/808).bool(message.quorateNoCount);
+            if (message.quoratePassive != null && $Object.hasOwnProperty.call(message, "quoratePassive") && message.quoratePassive !== false)
+                writer.uint32(/* id 111, wireType 0 =*/888).bool(message.quoratePassive);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -841,6 +852,15 @@ export const etcd = $root.etcd = (() => {
                             message.quorateNoCount = value;
                         else
                             delete message.quorateNoCount;
+                        continue;
+                    }
+                case 111: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.quoratePassive = value;
+                        else
+                            delete message.quoratePassive;
                         continue;
                     }
                 }

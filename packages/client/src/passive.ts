@@ -1,0 +1,21 @@
+/** The client of the CLI and the dashboard, whose calls must not keep a cluster warm. */
+import type { Fields, Input, Rpc } from './base/wire.ts'
+import type { Client } from './client.ts'
+import { type ConnectOptions, createClient } from './connect.ts'
+import { Caller, type Context } from './transport/caller.ts'
+
+class PassiveCaller extends Caller {
+  override call<Request, Response>(
+    rpc: Rpc<Request, Response>,
+    request: Input<Request>,
+    context?: Context,
+  ): Promise<Response> {
+    const mark = 'quorate_passive' in (rpc.request as Fields) && { quorate_passive: true }
+    return super.call(rpc, Object.assign({}, request, mark), context)
+  }
+}
+
+/** Like `connect`, but sets `quorate_passive` in every request that has this field. */
+export function connectPassive(options: ConnectOptions): Client {
+  return createClient(PassiveCaller, [options])
+}
