@@ -76,6 +76,8 @@ export class MixedDeployment {
     for (const name of PROCESSES.filter((name) => layout[name] !== this.#layout[name])) {
       writeFileSync(bundleIn(this.#dataDir), this.builds[layout[name]].code)
       const config = join(this.#dataDir, 'run', `${name}.capnp`)
+      // Each version falls back to its own default regions, as in a Worker that never set them.
+      writeFileSync(config, readFileSync(config, 'utf8').replaceAll('QUORATE_REGIONS', 'UNUSED'))
       const workerd = processesIn(config).find(({ args }) => args[0]?.endsWith('workerd'))
       const restarts = this.#count(`${name} restarted`)
       kill(workerd?.pid, 'SIGKILL')

@@ -46,6 +46,8 @@ let deployment: MixedDeployment
 let workload: Workload
 /** The revision of a value that the old release wrote. */
 let oldRevision = ''
+/** The members that the old release created by default, with their regions. */
+let oldPlacement = ''
 let passed = 0
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.once(signal, () => process.exit(1))
@@ -59,6 +61,7 @@ await step('old release', async () => {
   console.log(`upgrading release ${release.version} from format ${old.format} to ${next.format}`)
   workload = await Workload.start(deployment, seed)
   await createCluster('created-by-old')
+  oldPlacement = await readPlacement('default')
   oldRevision = await writeOldValue(historyUrl())
   await startRollout(historyUrl(), 'spanning/')
   await promoteRollout(historyUrl(), 'spanning/', old.format)
@@ -86,6 +89,11 @@ await step('old edge, new members', async () => {
 await step('new release', async () => {
   await deployment.deploy(everywhere('new'))
   await createCluster('created-by-new')
+  assert.equal(await readPlacement('created-by-new'), 'm1.weur,m2.enam,m3.apac')
+  // `quorate deploy` repeats this call. It must find the cluster despite the new default regions.
+  await call(deployment.url, '/clusters/default')
+  for (const cluster of ['default', 'created-by-old'])
+    assert.equal(await readPlacement(cluster), oldPlacement)
   await checkPhase('ready', 'old')
 })
 await step('rollback', async () => {
@@ -160,6 +168,18 @@ function historyUrl(): string {
 async function createCluster(name: string): Promise<void> {
   await call(deployment.url, `/clusters/${name}`)
   namedClusters.push(name)
+}
+
+async function readPlacement(cluster: string): Promise<string> {
+  const { members } = await call<{ members: { peerURLs: [string] }[] }>(
+    `${deployment.url}/clusters/${cluster}`,
+    '/v3/cluster/member/list',
+    { linearizable: true },
+  )
+  return members
+    .map(({ peerURLs: [url] }) => new URL(url).hostname)
+    .sort()
+    .join()
 }
 
 /** Checks the workload and the status. `formatOf` is the version whose format must be in use. */

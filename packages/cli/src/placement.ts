@@ -6,12 +6,14 @@ import {
   AUTO_REGION,
   isRegion,
   JURISDICTIONS,
+  jurisdictionError,
   NO_JURISDICTION,
   type PlacementEnv,
   placementWarnings,
 } from '../../../src/cluster/regions.ts'
 import { isLoopback } from '../../../src/worker/http/loopback.ts'
 import { warn } from './output/terminal.ts'
+import { usageError } from './ranges.ts'
 
 export function jurisdictionOption(): Option {
   const description = 'restrict where the members run and store data (cannot be changed later)'
@@ -19,6 +21,15 @@ export function jurisdictionOption(): Option {
     ...JURISDICTIONS.keys(),
     NO_JURISDICTION,
   ])
+}
+
+/** Throws if one of the regions is outside the jurisdiction. */
+export function checkJurisdiction(
+  jurisdiction: string,
+  regions: readonly string[] | undefined,
+): void {
+  const error = jurisdictionError(jurisdiction, regions)
+  if (error !== null) throw usageError(error.message.replace('quorate: ', ''))
 }
 
 /** Warns if voters in these regions would not survive the loss of one region. */

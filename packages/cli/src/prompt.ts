@@ -31,8 +31,12 @@ async function nextLine(): Promise<string | undefined> {
 /** Asks a yes/no question. Returns false if there is no terminal. */
 export async function confirm(question: string): Promise<boolean> {
   if (!process.stdin.isTTY) return false
-  const answer = await ask(`${printable(question, true)} [y/N] `, { output: process.stderr })
-  return /^y(es)?$/i.test(answer?.trim() ?? '')
+  return /^y(es)?$/i.test((await promptLine(`${question} [y/N] `)) ?? '')
+}
+
+/** Asks a question in the terminal. Returns undefined on end of input or Ctrl-C. */
+export async function promptLine(question: string): Promise<string | undefined> {
+  return (await ask(printable(question, true), { output: process.stderr }))?.trim()
 }
 
 /** Reads a line from the terminal. Returns undefined on end of input or Ctrl-C. */

@@ -6,7 +6,6 @@ import {
   configuredJurisdiction,
   configuredRegions,
   isRegion,
-  jurisdictionError,
   NO_JURISDICTION,
   type PlacementEnv,
   REGIONS,
@@ -15,6 +14,7 @@ import {
 import { splitReplicaRegions } from '../../../../src/cluster/replicas.ts'
 import { endpointUrls } from '../connect.ts'
 import { compactionVariables, describeCompaction } from '../deploy/compaction.ts'
+import { askForHome, placeAtHome } from '../deploy/home.ts'
 import {
   checkKeepWarm,
   describeKeepWarm,
@@ -50,7 +50,12 @@ import { example, prose } from '../help.ts'
 import { readLogin, saveLogin } from '../logins.ts'
 import { show, write } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
-import { jurisdictionOption, placementEnv, warnAboutRegions } from '../placement.ts'
+import {
+  checkJurisdiction,
+  jurisdictionOption,
+  placementEnv,
+  warnAboutRegions,
+} from '../placement.ts'
 import { APP_USER, DEFAULT_SERVICE, serviceEntry } from '../project/binding.ts'
 import {
   defaultWorker,
@@ -65,6 +70,7 @@ import { usageError } from '../ranges.ts'
 import { checkReplicaRegions } from '../replicas.ts'
 
 interface DeployOptions {
+  readonly home?: string
   readonly regions?: readonly string[]
   readonly replicas?: readonly string[]
   readonly keepWarm?: string
@@ -90,6 +96,7 @@ run it again.
 Later runs replace only the code. They keep variables, secrets, bindings, crons, routes, workers.dev
 and all users. To also create a missing cluster or user, pass --endpoints and --password.`),
     )
+    .option('--home <region>', 'place a new cluster for fast writes from this region')
     .option(
       '--regions <regions>',
       `comma-separated regions, one per member (default: ${configuredRegions({})})`,
@@ -119,37 +126,42 @@ and all users. To also create a missing cluster or user, pass --endpoints and --
       let plan = buildPlan(command, options)
       warn(`Target: ${plan.deployment.key.env} (the Worker ${plan.name})\n`)
       if (options.dryRun) {
+        plan = placeAtHome(plan)
         warnAboutRegions(configuredRegions(initialVariables(plan)))
         return write(formatSteps(plan))
       }
       const result = await withWorker(plan, async (worker) => {
         const deployed = await deployedVersion(worker)
-        if (deployed === null) return create(worker, plan)
+        if (deployed === null) {
+          plan = placeAtHome(await askForHome(plan))
+          return create(worker, plan)
+        }
         const pending = readPending(deployed)
+        plan = placeAtHome(pending ? resumedPlan(plan, pending) : plan, variablesOf(deployed))
         if (pending === undefined) return update(worker, deployed, plan)
-        plan = resumedPlan(plan, pending)
         warn('Finishing the setup that an earlier deploy started.\n')
         return mayStartOver(pending, deployed)
           ? create(worker, plan, { deployed, pending })
           : update(worker, deployed, plan, pending)
       })
-      const { name, cluster, binding } = plan
-      const { url, password, notes } = result
+      const { name, cluster, binding, estimates } = plan
+      const { url, password } = result
+      const notes = [...result.notes, ...estimates]
       show(command, {
-        simple: () => formatResult(plan, result),
+        simple: () => formatResult(plan, { ...result, notes }),
         json: () => ({ url, password, notes, name, cluster, binding }),
       })
     })
   example(
     command,
-    'quorate deploy --regions weur,enam,apac',
+    'quorate deploy --home weur',
     'quorate deploy --regions weur,enam,apac --replicas wnam,oc',
     'quorate deploy --env staging --dry-run',
   )
 }
 
 function buildPlan(command: Command, options: DeployOptions): Plan {
-  const { regions, replicas, jurisdiction, keepWarm, appUser } = options
+  const { home, regions, replicas, jurisdiction, keepWarm, appUser } = options
   const selected = selectedEnvironment(environmentFlag(command))
   if (selected === LOCAL) throw usageError('to run the local cluster, use: quorate dev')
   const deployment = findDeployment(selected)
@@ -167,11 +179,7 @@ function buildPlan(command: Command, options: DeployOptions): Plan {
   const globals = globalsOf(command)
   const { clusterName: cluster = deployment.cluster ?? DEFAULT_CLUSTER } = globals
   const password = globals.password ?? /^root:(.*)$/s.exec(globals.user ?? '')?.[1]
-  const unknown = regions?.find((item) => !isRegion(item))
-  if (unknown !== undefined)
-    throw usageError(`unknown region "${unknown}". Valid regions: ${REGIONS.join(', ')}`)
-  checkJurisdiction(storedJurisdiction(jurisdiction ?? ''), regions)
-  checkReplicaRegions(replicas ?? [], storedJurisdiction(jurisdiction ?? ''))
+  checkPlacement(options)
   if (!/^\w[\w-]*$/.test(name))
     throw usageError(`invalid Worker name "${name}". Use letters, digits, "_" and "-".`)
   // Reject trailing whitespace, because wrangler would trim it from the secret.
@@ -186,13 +194,19 @@ function buildPlan(command: Command, options: DeployOptions): Plan {
     command.parent?.getOptionValueSource('endpoints') === 'cli' || workerAt(endpoint) === name
   const url = isOwn ? endpoint.replace(/\/$/, '') : undefined
   const wantsUser = appUser !== undefined
-  const placement = { regions, replicas, jurisdiction, keepWarm }
+  const placement = { home, regions, replicas, jurisdiction, keepWarm, estimates: [] }
   return { globals, ...target, cluster, ...placement, password, url, binding, wantsUser }
 }
 
-function checkJurisdiction(jurisdiction: string, regions: readonly string[] | undefined): void {
-  const error = jurisdictionError(jurisdiction, regions)
-  if (error !== null) throw usageError(error.message.replace('quorate: ', ''))
+function checkPlacement({ home, regions, replicas = [], jurisdiction = '' }: DeployOptions): void {
+  if (home !== undefined && regions !== undefined)
+    throw usageError('--home chooses the regions, so it cannot be combined with --regions')
+  const named = home === undefined ? regions : [home]
+  const unknown = named?.find((item) => !isRegion(item))
+  if (unknown !== undefined)
+    throw usageError(`unknown region "${unknown}". Valid regions: ${REGIONS.join(', ')}`)
+  checkJurisdiction(storedJurisdiction(jurisdiction), named)
+  checkReplicaRegions(replicas, storedJurisdiction(jurisdiction))
 }
 
 function initialVariables(plan: Plan): Record<string, string> {
@@ -237,7 +251,7 @@ function formatSteps(plan: Plan): string {
 ${addReplicas}If it exists:
   Upload a new version with the bindings of the deployed version.
   Send all traffic to the new version.
-`
+${plan.estimates.map((line) => `${line}\n`).join('')}`
 }
 
 /** Runs the first deploy. `earlier` is what an interrupted one has left. */
@@ -315,10 +329,17 @@ function saveRootLogin(plan: Plan, url: string, password: string): boolean {
   }
 }
 
+/** Returns a flag of the plan that takes effect only through calls to the cluster, if any. */
+function setupFlag({ wantsUser, replicas, home, cluster }: Plan): string | undefined {
+  if (wantsUser) return '--app-user'
+  if (replicas !== undefined) return '--replicas'
+  return home !== undefined && cluster !== DEFAULT_CLUSTER ? '--home' : undefined
+}
+
 /** Uses root's saved login for the steps that need the cluster, unless flags give another one. */
 function withLogin(plan: Plan): Plan {
-  const { login, url, password, wantsUser, replicas } = plan
-  const isNeeded = (wantsUser || replicas !== undefined) && (url ?? password) === undefined
+  const { login, url, password } = plan
+  const isNeeded = setupFlag(plan) !== undefined && (url ?? password) === undefined
   if (!isNeeded || login?.user !== 'root') return plan
   const { serviceToken = login.serviceToken } = plan.globals
   const globals = { ...plan.globals, serviceToken }
@@ -336,11 +357,11 @@ async function update(
   )
   // The owner may have left the password unset on purpose, so set it only if one was passed.
   const plan = isUnset ? given : withLogin(given)
-  const { url, password, wantsUser, replicas } = plan
+  const { url, password } = plan
   const canSetUp = url !== undefined && password !== undefined
-  if ((wantsUser || replicas !== undefined) && !canSetUp && !pending)
+  if (setupFlag(plan) && !canSetUp && !pending)
     throw usageError(
-      `${wantsUser ? '--app-user' : '--replicas'} needs root's saved login, or --endpoints and --password, because the Worker already exists`,
+      `${setupFlag(plan)} needs root's saved login, or --endpoints and --password, because the Worker already exists`,
     )
   const current = variablesOf(deployed)
   const variables = updatedVariables(deployed, plan)

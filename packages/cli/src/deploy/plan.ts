@@ -25,6 +25,9 @@ export interface Plan {
   readonly isProduction: boolean
   readonly cluster: string
   readonly keepWarm: string | undefined
+  readonly home: string | undefined
+  /** Lines that describe the placement for `home`. */
+  readonly estimates: readonly string[]
   readonly regions: readonly string[] | undefined
   readonly replicas: readonly string[] | undefined
   readonly jurisdiction: string | undefined
@@ -51,6 +54,8 @@ export interface DeployResult {
  */
 export function setupError(error: unknown, plan: Plan, url = '<url>', password?: string): unknown {
   if (!(error instanceof CommandError || error instanceof QuorateError)) return error
+  // The same flags would fail again.
+  if (error instanceof CommandError && error.exitCode === EXIT.badArguments) return error
   const retryCommand = [
     `quorate --endpoints ${url} --cluster-name ${plan.cluster}`,
     `--password=${plan.password === undefined && password ? password : '<password>'} deploy --name ${plan.name}`,

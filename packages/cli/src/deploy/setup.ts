@@ -1,5 +1,6 @@
 /** The steps of `quorate deploy` that call the deployed Worker. Each of them can be repeated. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { Cluster } from '@quorate/client/internal'
 import { RoleList, UserList } from '@quorate/client/rpc'
 import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
 import { NO_JURISDICTION } from '../../../../src/cluster/regions.ts'
@@ -10,8 +11,10 @@ import { CommandError } from '../errors.ts'
 import type { Globals } from '../globals.ts'
 import { warn } from '../output/terminal.ts'
 import { printWarnings } from '../placement.ts'
+import { hasReason, type Reason } from '../reason.ts'
 import { changeReplicas } from '../replicas.ts'
 import { setUpAppUser } from './app-user.ts'
+import { checkHome } from './home.ts'
 import { PENDING, type PendingSetup, pendingSetup, pendingVariable } from './pending.ts'
 import type { Plan } from './plan.ts'
 import { describeReplicas } from './replicas.ts'
@@ -23,6 +26,8 @@ const PROPAGATION_MS = 180_000
 const RESTART_MS = 10_000
 const RETRY_MS = 2000
 const REQUEST_TIMEOUT_MS = 20_000
+/** Rejections that waiting cannot fix. A failed login is not one: the password may be too new. */
+const FINAL_REASONS: readonly Reason[] = ['tooManyMembers', 'tooManyRemoved', 'noSpace']
 
 interface Access {
   readonly url: string
@@ -67,7 +72,7 @@ export async function setUp(
   if (cluster !== DEFAULT_CLUSTER) {
     const existing = await retry(() => findCluster(admin, cluster))
     if (existing === undefined) pending ??= await record(false)
-    else checkJurisdiction(plan, existing.jurisdiction)
+    else checkUnchanged(plan, existing)
     await retry(() => createCluster(admin, cluster, { regions, jurisdiction }))
   }
   // The owner may have deleted or restricted the user of an existing cluster on purpose.
@@ -98,7 +103,10 @@ async function retryFor<T>(ms: number, step: () => Promise<T>): Promise<T> {
     try {
       return await step()
     } catch (error) {
-      const isRejection = error instanceof AdminError && [400, 409].includes(error.status)
+      const isRejection =
+        error instanceof AdminError
+          ? [400, 409].includes(error.status)
+          : hasReason(error, ...FINAL_REASONS)
       if (isRejection || pausedMs >= ms || performance.now() > end) throw error
       await sleep(RETRY_MS)
     }
@@ -122,13 +130,16 @@ async function findCluster(admin: Globals, cluster: string) {
   return clusters.find(({ name, state }) => name === cluster && state !== 'deleting')
 }
 
-/** Throws if a cluster that already exists is not in the requested jurisdiction. */
-function checkJurisdiction(
-  { cluster, jurisdiction }: Plan,
-  actual: string = NO_JURISDICTION,
-): void {
+/** Throws if a cluster that already exists has another jurisdiction or home than requested. */
+function checkUnchanged(plan: Plan, existing: Cluster): void {
+  const { cluster, jurisdiction } = plan
+  const { jurisdiction: actual = NO_JURISDICTION, members = [] } = existing
   if (jurisdiction !== undefined && jurisdiction !== actual)
     throw new CommandError(
       `the jurisdiction of cluster ${cluster} is ${actual} and cannot be changed`,
     )
+  checkHome(
+    plan,
+    members.map(({ region = '' }) => region),
+  )
 }

@@ -13,10 +13,13 @@ import type { Account, Binding } from './fake-wrangler.ts'
 
 // Not a static import: this file is checked with the Workers types, and the CLI cannot be.
 const cli = await vi.importActual<{
-  quorate: (args: readonly string[]) => Promise<{ out: string; err: string; code: number }>
+  quorate: (
+    args: readonly string[],
+    options?: { isTTY: boolean },
+  ) => Promise<{ out: string; err: string; code: number }>
   serve: (listener: RequestListener) => Promise<string>
 }>('../run.ts')
-export const { serve } = cli
+export const { serve, quorate: runCli } = cli
 
 const resolvePath = (path: string) => fileURLToPath(new URL(path, import.meta.url).href)
 export const PASSWORD = "it's $correct"

@@ -1,10 +1,14 @@
-/** Interrupts `quorate deploy` before and after each wrangler command and each request. */
+/**
+ * Interrupts `quorate deploy` before and after each wrangler command and each request, and checks
+ * what later runs may change.
+ */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { PassThrough } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { useCheapHashing } from '../../../../test/harness/hashing.ts'
-import { deployed, PASSWORD, SECRET, setUp } from './account.ts'
+import { deployed, PASSWORD, runCli, SECRET, setUp, variable } from './account.ts'
 import { type Account, fakeWrangler } from './fake-wrangler.ts'
 
 /** Reports whether the process has died by this point, such as `after secret put`. */
@@ -179,4 +183,71 @@ test("compaction settings in the Worker's Wrangler file replace the default", as
   }>('../../src/deploy/compaction.ts')
   writeFileSync(join(dir, 'wrangler.toml'), `[vars]\n${RETENTION} = "24"\n`)
   expect(compactionVariables(dir)).toEqual({})
+})
+
+test('a rejection that waiting cannot fix is not retried', async () => {
+  const { gate, asRoot } = await start(deployed(SECRET))
+  let adds = 0
+  gate.rejects = (path) => {
+    if (path.endsWith('/member/add')) adds++
+    return 0
+  }
+  const regions = 'wnam,enam,weur,eeur,apac,apac-ne,apac-se,oc,sam'
+  const { code, err } = await asRoot(
+    `deploy --cluster-name full --regions ${regions} --replicas oc`,
+  )
+  expect([code, adds], err).toEqual([1, 1])
+})
+
+/** Deploys in a terminal. Each prompt gets the next answer, and then the end of input. */
+async function deployInTerminal(answers: string[], flags: string[] = [], ci = '') {
+  vi.stubEnv('CI', ci)
+  const stdin = Object.assign(new PassThrough(), { isTTY: true })
+  stdin.on('resume', () => (answers.length > 0 ? stdin.write(`${answers.shift()}\n`) : stdin.end()))
+  const spy = vi.spyOn(process, 'stdin', 'get').mockReturnValue(stdin as never)
+  return await runCli(['deploy', ...flags], { isTTY: true }).finally(() => spy.mockRestore())
+}
+
+test.each([
+  [['moon', ' ENAM'], [], '', 'enam,wnam,weur'],
+  [[''], [], '', 'weur,enam,apac'],
+  [['enam', 'worldwide', 'eeur'], ['--jurisdiction', 'eu'], '', 'eeur,weur,eeur'],
+  [['enam'], [], 'true', 'weur,enam,apac'],
+  [['enam'], ['--regions', 'oc'], '', 'oc'],
+  [[], [], '', undefined],
+])('the answers %j with flags %j and CI=%j deploy to %s', async (answers, flags, ci, regions) => {
+  const { variables } = await start()
+  const { err } = await deployInTerminal(answers, flags, ci)
+  expect(variables().QUORATE_REGIONS, err).toBe(regions)
+})
+
+test('an interrupted or later deploy keeps the home, and does not ask for it', async () => {
+  const { account, variables, quorate, interrupt } = await start()
+  await interrupt(GRANT, () => quorate('deploy', '--home', 'weur'))
+  for (const state of ['interrupted', 'finished']) {
+    const before = account()
+    expect((await quorate('deploy', '--home', 'enam')).err, state).toContain('Omit --home')
+    expect(account()).toEqual(before)
+    expect((await deployInTerminal([])).code, state).toBe(0)
+  }
+  const { notes } = JSON.parse((await quorate('deploy', '--home', 'weur', '-w', 'json')).out)
+  expect(notes).toContain('Voters: weur (the first leader), eeur, enam.')
+  expect(variables().QUORATE_REGIONS).toBe('weur,eeur,enam')
+})
+
+test('--home places a named cluster once', async () => {
+  const { variables, quorate, asRoot } = await start(deployed(SECRET))
+  const line = 'deploy --cluster-name shop --home'
+  expect((await quorate(...line.split(' '), 'oc')).err).toContain("--home needs root's saved login")
+  const codes = []
+  for (const home of ['enam', 'enam', 'weur']) codes.push((await asRoot(`${line} ${home}`)).code)
+  expect(codes).toEqual([0, 0, 128])
+  expect((await asRoot('clusters list')).out).toMatch(/shop.*m1 in enam.*m2 in wnam.*m3 in weur/)
+  expect(variables().QUORATE_REGIONS).toBeUndefined()
+})
+
+test("--home stays inside an existing Worker's jurisdiction", async () => {
+  const { quorate } = await start(deployed(SECRET, variable('QUORATE_JURISDICTION', 'eu')))
+  expect((await quorate('deploy', '--home', 'oc')).err).toContain('outside the jurisdiction eu')
+  expect((await quorate('deploy', '--home', 'weur')).out).toContain('leader), eeur, weur.')
 })
