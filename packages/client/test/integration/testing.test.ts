@@ -69,11 +69,13 @@ test('advance() expires a key with a TTL on time, also after a failover', async 
   const q = cluster.connect()
   for (const hasFailover of [false, true]) {
     await q.put('invite', 'pending', { ttl: 3600 })
+    expect(await q.increment('attempts', 1, { ttl: 3600 })).toBe(1)
     await cluster.advance(3000_000)
     if (hasFailover) await cluster.killLeader()
     expect(await q.get('invite').text()).toBe('pending')
+    expect(await q.increment('attempts', 1, { ttl: 3600 })).toBe(2)
     await cluster.advance(600_001)
-    expect(await q.get('invite')).toBe(null)
+    expect([await q.get('invite'), await q.get('attempts')]).toEqual([null, null])
   }
 })
 
