@@ -53,9 +53,9 @@ function typeOf({ kind, enumNames, messageName }: Field): object {
 function schemaOf(name: MessageName): object {
   const { fields } = message(name)
   const oneofs = new Set(fields.map((field) => field.oneof).filter((oneof) => oneof !== null))
-  const exclusiveFields = [...oneofs].map((oneof) =>
-    fields.filter((f) => f.oneof === oneof).map((f) => f.name),
-  )
+  const exclusiveFields = [...oneofs]
+    .map((oneof) => fields.filter((f) => f.oneof === oneof).map((f) => f.name))
+    .filter((names) => names.length > 1)
   const properties = fields.map((field) => {
     const type = typeOf(field)
     const description = FIELDS[`${name}.${field.name}`] ?? FIELDS[field.name]

@@ -1,7 +1,7 @@
 /** Descriptions for the OpenAPI document that do not come from services.proto. */
 
 export const TAGS: Readonly<Record<string, string>> = {
-  Keys: 'Read, write and delete keys. Keys and values are base64-encoded, and 64-bit integers are strings.',
+  Keys: 'Read, write and delete keys.',
   Watches: 'Stream changes to keys. Each change is delivered once, in revision order.',
   Leases:
     'Leases have a time to live (TTL). When a lease expires or is revoked, its keys are deleted.',
