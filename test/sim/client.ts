@@ -16,11 +16,8 @@ import type { Renewal } from './check/leases.ts'
 import { decode, encode, memberIdOf, methodOf } from './codec.ts'
 import type { DelayedWrites } from './delayed-writes.ts'
 import type { Op } from './history.ts'
-import { COMPACTED, FUTURE, isWrite, LEASE_EXISTS, type ModelOp, NO_LEASE } from './model.ts'
+import { isWrite, type ModelOp, STATE_ERRORS } from './model.ts'
 import type { Sessions } from './sessions/sessions.ts'
-
-/** Errors that reveal the store's state. Any other definite error only means "not applied". */
-const STATE_ERRORS = new Set([COMPACTED, FUTURE, NO_LEASE, LEASE_EXISTS])
 
 export interface ClientWorld {
   readonly loop: Loop
@@ -99,6 +96,7 @@ export class Client {
       serializable: invocation.serializable,
       minRevision: invocation.minRevision,
       invoked: ++world.order,
+      startedAt: world.loop.now,
       returned: Number.POSITIVE_INFINITY,
       outcome: 'unknown',
       response: null,
@@ -173,7 +171,7 @@ export class Client {
           message: response.message ?? '',
           unknown: response.unknown ?? false,
         }
-        if (code !== 0 && STATE_ERRORS.has(message)) {
+        if (code !== 0 && STATE_ERRORS.includes(message)) {
           op.outcome = 'rejected'
           op.response = { kind: 'rejected', message }
           op.member = member

@@ -2,8 +2,8 @@
 
 import { quorate } from '../../src/proto/generated/member.js'
 import { etcd } from '../proto/generated/etcd.js'
-import type { Compare, Kv, KvOp, KvResponse, ModelOp, ModelResponse } from './model.ts'
-import { FIXED_TTLS } from './model.ts'
+import type { Compare, Kv, KvOp, KvResponse, ModelOp, ModelResponse, TxnStep } from './model.ts'
+import { FIXED_TTLS, incrementsOf } from './model.ts'
 
 type Num = number | string | { toString(): string } | null | undefined
 
@@ -52,7 +52,7 @@ export function methodOf(op: ModelOp): number {
 
 type Plain = Record<string, unknown>
 
-function plain(op: KvOp, serializable: boolean): Plain {
+function plain(op: TxnStep, serializable: boolean): Plain {
   switch (op.kind) {
     case 'range':
       return {
@@ -75,6 +75,8 @@ function plain(op: KvOp, serializable: boolean): Plain {
       }
     case 'delete':
       return { key: bytesOf(op.key), rangeEnd: bytesOf(op.end), prevKv: op.prevKv }
+    case 'increment':
+      return { key: bytesOf(op.key), by: op.by, min: op.min, max: op.max, ttl: op.ttl }
     case 'txn':
       return {
         compare: op.compare.map(plainCompare),
@@ -85,7 +87,7 @@ function plain(op: KvOp, serializable: boolean): Plain {
   }
 }
 
-function plainOp(op: KvOp, serializable: boolean): Plain {
+function plainOp(op: TxnStep, serializable: boolean): Plain {
   const body = plain(op, serializable)
   switch (op.kind) {
     case 'range':
@@ -94,6 +96,8 @@ function plainOp(op: KvOp, serializable: boolean): Plain {
       return { requestPut: body }
     case 'delete':
       return { requestDeleteRange: body }
+    case 'increment':
+      return { quorateIncrement: body }
     case 'txn':
       return { requestTxn: body }
   }
@@ -181,6 +185,7 @@ function opOf(r: etcd.ResponseOp.$Properties): KvResponse {
   if (r.responseRange) return rangeOf(r.responseRange)
   if (r.responsePut) return putOf(r.responsePut)
   if (r.responseDeleteRange) return deleteOf(r.responseDeleteRange)
+  if (r.quorateIncrement) return { kind: 'increment', value: String(r.quorateIncrement.value) }
   if (r.responseTxn) return txnOf(r.responseTxn)
   throw new Error('a txn contains an empty response')
 }
@@ -215,7 +220,8 @@ export function decode(op: ModelOp, body: Uint8Array): Decoded {
       return {
         revision: num(r.header?.revision),
         response: txnOf(r),
-        headerOnly: !r.succeeded && r.responses.length === 0,
+        // A retried increment must return its result or an unknown outcome.
+        headerOnly: !r.succeeded && r.responses.length === 0 && incrementsOf(op).length === 0,
       }
     }
     case 'rollback': {
@@ -310,12 +316,17 @@ function rangeRequest(r: etcd.RangeRequest.$Properties): KvOp {
     countOnly: r.countOnly ?? false,
   }
 }
+function incrementRequest(r: etcd.IncrementRequest.$Properties): TxnStep {
+  const [min, max] = [r.min?.toString() ?? null, r.max?.toString() ?? null]
+  return { kind: 'increment', key: text(r.key), by: String(r.by), min, max, ttl: num(r.ttl) }
+}
 function txnRequest(r: etcd.TxnRequest.$Properties): KvOp {
-  const ops = (list: etcd.RequestOp.$Properties[] | null | undefined): KvOp[] =>
+  const ops = (list: etcd.RequestOp.$Properties[] | null | undefined): TxnStep[] =>
     (list ?? []).map((o) => {
       if (o.requestRange) return rangeRequest(o.requestRange)
       if (o.requestPut) return putRequest(o.requestPut)
       if (o.requestDeleteRange) return deleteRequest(o.requestDeleteRange)
+      if (o.quorateIncrement) return incrementRequest(o.quorateIncrement)
       if (o.requestTxn) return txnRequest(o.requestTxn)
       throw new Error('a txn contains an empty request')
     })

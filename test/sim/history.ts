@@ -13,6 +13,8 @@ export interface Op {
    */
   readonly invoked: number
   returned: number
+  /** When the first attempt was sent, in virtual milliseconds. */
+  readonly startedAt?: number
   /** An 'unknown' operation may have taken effect, or may do so later. */
   outcome: 'ok' | 'rejected' | 'unknown'
   /** The response or error, or null if the outcome is unknown. */

@@ -13,6 +13,7 @@ import type { AuthChange } from './check/auth-model.ts'
 import type { StepChecker } from './check/steps.ts'
 import { type ClientWorld, send } from './client.ts'
 import { bytesOf, type Decoded, decode, encode, methodOf, num, text } from './codec.ts'
+import { increment, txn } from './counters.ts'
 import type { KvOp, ModelOp } from './model.ts'
 
 const { Method, AuthenticateRequest, AuthRecord } = quorate.member
@@ -63,11 +64,13 @@ export class IdempotentCalls {
    */
   private readonly firstSent = new Map<string, number>()
   private readonly meanMs: number
+  private readonly hasCounters: boolean
   private stopped = false
   /** The number of calls that have neither returned nor timed out. */
   running = 0
 
-  constructor(world: ClientWorld, checker: StepChecker, prng: Prng) {
+  constructor(world: ClientWorld, checker: StepChecker, prng: Prng, hasCounters: boolean) {
+    this.hasCounters = hasCounters
     this.world = world
     this.checker = checker
     this.prng = prng
@@ -137,17 +140,13 @@ export class IdempotentCalls {
         countOnly: false,
       }
     }
-    const txn = (success: readonly KvOp[]): KvOp => ({
-      kind: 'txn',
-      compare: [],
-      success,
-      failure: [],
-    })
     const lease = String(7000 + 10 * keyIndex + variant)
     const role = `x${keyIndex}`
     const auth = (method: number, body: { finish(): Uint8Array }): AuthChange => {
       return { kind: 'auth', method, body: Buffer.from(body.finish()).toString('hex') }
     }
+    if (this.hasCounters && prng.chance(0.5))
+      return txn([increment(`${key}c`, { max: '2', ttl: 4 * variant })])
     switch (prng.int(15)) {
       case 0:
         return { kind: 'delete', key, end: '', prevKv: variant === 1 }

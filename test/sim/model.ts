@@ -2,6 +2,7 @@
  * An in-memory model of etcd's key space with its full history. It is written from etcd's
  * documentation, independently of src/mvcc. Keys and values are latin1 byte strings.
  */
+import { Errors } from '../../src/errors/index.ts'
 
 export interface Kv {
   readonly key: string
@@ -39,6 +40,16 @@ export interface DeleteOp {
   readonly end: string
   readonly prevKv: boolean
 }
+/** The numbers are decimal strings, because they have 64 bits. */
+export interface IncrementOp {
+  readonly kind: 'increment'
+  readonly key: string
+  readonly by: string
+  readonly min: string | null
+  readonly max: string | null
+  /** In seconds. 0 means no lease. */
+  readonly ttl: number
+}
 export type Compare = {
   readonly key: string
   readonly result: 'equal' | 'greater' | 'less' | 'not equal'
@@ -49,8 +60,8 @@ export type Compare = {
 export interface TxnOp {
   readonly kind: 'txn'
   readonly compare: readonly Compare[]
-  readonly success: readonly KvOp[]
-  readonly failure: readonly KvOp[]
+  readonly success: readonly TxnStep[]
+  readonly failure: readonly TxnStep[]
   readonly message?: string
 }
 export interface RollbackOp {
@@ -60,6 +71,7 @@ export interface RollbackOp {
   readonly revision: number
 }
 export type KvOp = RangeOp | PutOp | DeleteOp | TxnOp
+export type TxnStep = KvOp | IncrementOp
 export type ModelOp =
   | KvOp
   | RollbackOp
@@ -77,6 +89,7 @@ export type KvResponse =
     }
   | { readonly kind: 'put'; readonly prev: Kv | null }
   | { readonly kind: 'delete'; readonly deleted: number; readonly prevs: readonly Kv[] }
+  | { readonly kind: 'increment'; readonly value: string }
   | { readonly kind: 'txn'; readonly succeeded: boolean; readonly responses: readonly KvResponse[] }
 export type ModelResponse =
   | KvResponse
@@ -103,8 +116,14 @@ export interface Change {
 
 export const COMPACTED = 'etcdserver: mvcc: required revision has been compacted'
 export const FUTURE = 'etcdserver: mvcc: required revision is a future revision'
-export const NO_LEASE = 'etcdserver: requested lease not found'
-export const LEASE_EXISTS = 'etcdserver: lease already exists'
+const NO_LEASE = 'etcdserver: requested lease not found'
+const LEASE_EXISTS = 'etcdserver: lease already exists'
+export const OUT_OF_BOUNDS = Errors.counterOutOfBounds().message
+export const OVERFLOW = Errors.counterOverflow().message
+export const NOT_AN_INTEGER = Errors.notAnInteger().message
+export const COUNTER_ERRORS = [OUT_OF_BOUNDS, OVERFLOW, NOT_AN_INTEGER]
+/** Errors that reveal the store's state. Any other definite error only means "not applied". */
+export const STATE_ERRORS = [COMPACTED, FUTURE, NO_LEASE, LEASE_EXISTS, ...COUNTER_ERRORS]
 
 /**
  * Grants with these TTLs ask for a fixed lease. The mark is not part of the operation, because a
@@ -114,10 +133,27 @@ export const FIXED_TTLS: readonly number[] = [4, 9, 45]
 
 export const isLeased = (kv: Kv | null): boolean => kv !== null && kv.lease !== '0'
 
-export function isWrite(op: ModelOp): boolean {
+export function isWrite(op: ModelOp | TxnStep): boolean {
   if (op.kind === 'range' || op.kind === 'keepalive') return false
   if (op.kind === 'txn') return op.success.some(isWrite) || op.failure.some(isWrite)
   return true
+}
+
+/** Lists the increments in all branches of a request. */
+export function incrementsOf(op: ModelOp | TxnStep): IncrementOp[] {
+  if (op.kind === 'txn') return [...op.success, ...op.failure].flatMap(incrementsOf)
+  return op.kind === 'increment' ? [op] : []
+}
+
+const isInt64 = (n: bigint): boolean => BigInt.asIntN(64, n) === n
+
+function incrementError({ by, min, max }: IncrementOp, value: string): string | null {
+  if (!/^(0|-?[1-9]\d*)$/.test(value) || !isInt64(BigInt(value))) return NOT_AN_INTEGER
+  const sum = BigInt(value) + BigInt(by)
+  const isBelow = BigInt(by) < 0n && min !== null && sum < BigInt(min)
+  const isAbove = BigInt(by) > 0n && max !== null && sum > BigInt(max)
+  if (isBelow || isAbove) return OUT_OF_BOUNDS
+  return isInt64(sum) ? null : OVERFLOW
 }
 
 /** Stores the history of every key. Compaction only moves a bound and deletes nothing. */
@@ -131,9 +167,16 @@ export class Model {
   private keys: string[] = []
   /** The granted TTL in seconds, by lease ID. */
   readonly leases = new Map<string, number>()
+  /** The leases that increments granted, including those that have ended. */
+  readonly counterLeases: { id: string; ttl: number; revision: number }[] = []
+  /** The ID for each operation of the current write, in case it grants a lease. */
+  private leaseIds = new Map<TxnStep, string>()
 
-  /** Applies a logged request and returns the response that etcd would give. */
-  apply(op: ModelOp): ModelResponse {
+  /**
+   * Applies a logged request and returns the response that etcd would give. If an increment grants a
+   * lease, its ID is `firstLease` plus the number of operations that ran before it.
+   */
+  apply(op: ModelOp, firstLease: bigint): ModelResponse {
     switch (op.kind) {
       case 'compact':
         if (op.revision <= this.compacted) return { kind: 'rejected', message: COMPACTED }
@@ -152,7 +195,7 @@ export class Model {
       case 'keepalive':
         throw new Error('keepalives are not logged')
       default:
-        return this.write(op)
+        return this.write(op, firstLease)
     }
   }
 
@@ -221,29 +264,38 @@ export class Model {
     return { kind: 'rollback', changed: steps.length > 0 }
   }
 
-  private write(op: KvOp): ModelResponse {
-    const bad = this.unknownLease(op)
-    if (bad) return { kind: 'rejected', message: NO_LEASE }
+  private write(op: KvOp, firstLease = 0n): ModelResponse {
     const before = this.revision
     const branches = op.kind === 'txn' ? this.branches(op, before) : new Map<TxnOp, boolean>()
+    const flatten = (o: TxnStep): TxnStep[] =>
+      o.kind === 'txn' ? (branches.get(o) ? o.success : o.failure).flatMap(flatten) : [o]
+    const steps = flatten(op)
+    this.leaseIds = new Map(steps.map((step, i) => [step, String(firstLease + BigInt(i))]))
+    const message = this.errorOf(steps)
+    if (message !== null) return { kind: 'rejected', message }
     const { response, wrote } = this.execute(op, before, branches)
     if (wrote) this.revision = before + 1
     return response
   }
 
-  /**
-   * Reports whether the operation attaches a key to a lease that does not exist. In a txn, only the
-   * executed branch is checked.
-   */
-  private unknownLease(op: KvOp): boolean {
-    if (op.kind === 'put') return op.lease !== '0' && !this.leases.has(op.lease)
-    if (op.kind !== 'txn') return false
-    const branches = this.branches(op, this.revision)
-    const walk = (txn: TxnOp): boolean =>
-      (branches.get(txn) ? txn.success : txn.failure).some((o) =>
-        o.kind === 'txn' ? walk(o) : this.unknownLease(o),
-      )
-    return walk(op)
+  /** Returns the error that rejects a write with these operations, or null. */
+  private errorOf(steps: readonly TxnStep[]): string | null {
+    if (steps.some((o) => o.kind === 'put' && o.lease !== '0' && !this.leases.has(o.lease)))
+      return NO_LEASE
+    for (const op of steps) {
+      if (op.kind !== 'increment') continue
+      const kv = this.get(op.key, this.revision)
+      const error = incrementError(op, kv?.value ?? '0')
+      if (error !== null) return error
+    }
+    return null
+  }
+
+  private grantCounterLease(op: IncrementOp, revision: number): string {
+    const [id, ttl] = [this.leaseIds.get(op) ?? '', op.ttl]
+    this.leases.set(id, ttl)
+    this.counterLeases.push({ id, ttl, revision })
+    return id
   }
 
   /** Evaluates all comparisons, including nested ones, against the state before the transaction. */
@@ -281,7 +333,7 @@ export class Model {
   }
 
   private execute(
-    op: KvOp,
+    op: TxnStep,
     before: number,
     branches: Map<TxnOp, boolean>,
   ): { response: KvResponse; wrote: boolean } {
@@ -300,6 +352,13 @@ export class Model {
           lease: op.lease,
         })
         return { response: { kind: 'put', prev: op.prevKv ? prev : null }, wrote: true }
+      }
+      case 'increment': {
+        const prev = this.get(op.key, main)
+        const value = String(BigInt(prev?.value ?? 0) + BigInt(op.by))
+        const lease = prev?.lease ?? (op.ttl > 0 ? this.grantCounterLease(op, main) : '0')
+        this.execute({ kind: 'put', key: op.key, value, lease, prevKv: false }, before, branches)
+        return { response: { kind: 'increment', value }, wrote: true }
       }
       case 'delete': {
         const prevs: Kv[] = []

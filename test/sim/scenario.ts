@@ -27,6 +27,7 @@ import { StepChecker } from './check/steps.ts'
 import { checkWatches } from './check/watches.ts'
 import { replay, witnessOf } from './check/witness.ts'
 import { type ClientWorld, send } from './client.ts'
+import { checkIncrementFormat, hasCounters, increment, txn } from './counters.ts'
 import { DelayedWrites } from './delayed-writes.ts'
 import { VirtualTime } from './deployment/virtual-time.ts'
 import type { Op } from './history.ts'
@@ -238,7 +239,7 @@ class World {
     )
     this.workload = new Workload(
       this.clientWorld,
-      drawMix(prng, hasFixedLeases(seed)),
+      drawMix(prng, hasFixedLeases(seed), hasCounters(seed)),
       new Prng(seed, 'workload'),
     )
     this.authChanges = new AuthChanges(
@@ -247,7 +248,12 @@ class World {
       new Prng(seed, 'revocations'),
     )
     this.alarms = new Alarms(this.clientWorld, new Prng(seed, 'raising'))
-    this.idempotent = new IdempotentCalls(this.clientWorld, checker, new Prng(seed, 'named'))
+    this.idempotent = new IdempotentCalls(
+      this.clientWorld,
+      checker,
+      new Prng(seed, 'named'),
+      hasCounters(seed),
+    )
     this.backups = new Backups(this.clientWorld, new Prng(seed, 'backups'))
     const repeating = new Prng(seed, 'repeating faults')
     this.repeatingFaults = new RepeatingFaults(this.clientWorld, checker, limits, repeating)
@@ -616,22 +622,27 @@ class World {
     return revision
   }
 
-  /** Checks that keepalives, sleep and restarts do not delay the end of a fixed lease. */
-  private checkFixedLease(): void {
+  /** Checks that keepalives, increments, sleep and restarts do not delay the end of a fixed lease. */
+  private checkFixedLease(grantedBy: 'grant' | 'increment'): void {
     const { loop, prng, healthy } = this
     if (healthy.some(({ disk }) => (loadFlags(disk)?.format ?? 0) < FIXED_LEASE_FORMAT)) return
     for (const node of healthy) {
       node.punctualAlarms = true
       node.scheduleAlarm()
     }
-    const request = { kind: 'grant', id: '901', ttl: Math.max(...FIXED_TTLS) } as const
+    const [id, ttl] = ['901', Math.max(...FIXED_TTLS)]
+    const count = txn([increment('timed counter', { ttl })])
+    const isGrant = grantedBy === 'grant'
     // A slow clock would shorten the lease. The others must correct a deadline from a fast one.
     const fastest = healthy.reduce((a, b) => (b.clockOffset > a.clockOffset ? b : a))
-    this.commit(request, 'the grant of a fixed lease', [fastest])
-    const deadline = loop.now + request.ttl * 1000
-    const leased = this.write(WOKEN_KEY, request.id, 'fixed')
+    this.commit(isGrant ? { kind: 'grant', id, ttl } : count, 'the grant of a fixed lease', [
+      fastest,
+    ])
+    const deadline = loop.now + ttl * 1000
+    let leased = isGrant ? this.write(WOKEN_KEY, id, 'fixed') : 0
     for (let n = 0; n < 2; n++) {
-      this.commit({ kind: 'keepalive', id: request.id }, 'the keepalive of a fixed lease')
+      if (isGrant) this.commit({ kind: 'keepalive', id }, 'the keepalive of a fixed lease')
+      else leased = this.commit(count, 'an increment')
       loop.run(loop.now + 12_000)
       for (const node of healthy)
         if (node.timers === 0 && prng.chance(0.7)) node.terminate('eviction')
@@ -710,7 +721,8 @@ class World {
     loop.run(loop.now + CONVERGE_TIMEOUT_MS, () =>
       healthy.every((n) => this.checker.last(n).applied === this.checker.lastCommit),
     )
-    if (hasFixedLeases(this.options.seed)) this.checkFixedLease()
+    if (hasFixedLeases(this.options.seed)) this.checkFixedLease('grant')
+    if (hasCounters(this.options.seed)) this.checkFixedLease('increment')
     watchers.catchUp(this.write(WOKEN_KEY, '0', 'the end'))
     loop.run(loop.now + CONVERGE_TIMEOUT_MS, () =>
       healthy.every((n) => this.checker.last(n).applied === this.checker.lastCommit),
@@ -843,7 +855,9 @@ class World {
       otherIds,
     )
     checkLogins(this.idempotent.logins, checker.committed)
-    const { model } = checkLinear([...history, ...expiries, ...idempotent], witness)
+    checkIncrementFormat(checker, witness)
+    const verdict = checkLinear([...history, ...expiries, ...idempotent], witness)
+    const { model } = verdict
     this.watchEvents = checkWatches(this.watchers.records, model)
     const revoked = new Map(
       history
@@ -854,6 +868,7 @@ class World {
     this.leasesExpired = checkLeases(
       this.clientWorld.renewals,
       witness,
+      verdict,
       this.committedAt,
       jumps,
       revoked,

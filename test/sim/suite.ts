@@ -1,5 +1,6 @@
 /** Runs seeds in sequence, and prints each failure with the command to replay it. */
 
+import { hasCounters } from './counters.ts'
 import { isDeploymentSeed, runDeployment } from './deployment/scenario.ts'
 import { loadEdge } from './edge-loader.ts'
 import { REPEATING_FAULT_EVERY } from './limits.ts'
@@ -9,12 +10,13 @@ import { run } from './scenario.ts'
 import { isSettleSeed, runSettle } from './settle/scenario.ts'
 import { RunStats } from './stats.ts'
 
-export type SeedKind = 'deployment' | 'settle' | 'repeating fault' | 'plain'
+export type SeedKind = 'deployment' | 'settle' | 'repeating fault' | 'counters' | 'plain'
 
 const SCENARIOS = {
   deployment: runDeployment,
   settle: runSettle,
   'repeating fault': run,
+  counters: run,
   plain: run,
 }
 
@@ -65,7 +67,8 @@ export async function runSeeds(options: SuiteOptions): Promise<RunStats> {
 function kindOf(seed: bigint): SeedKind {
   if (isDeploymentSeed(seed)) return 'deployment'
   if (isSettleSeed(seed)) return 'settle'
-  return seed % REPEATING_FAULT_EVERY === 0n ? 'repeating fault' : 'plain'
+  if (seed % REPEATING_FAULT_EVERY === 0n) return 'repeating fault'
+  return hasCounters(seed) ? 'counters' : 'plain'
 }
 
 function runSeed(seed: bigint, options: SuiteOptions): Promise<RunResult> {

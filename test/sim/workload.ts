@@ -2,6 +2,7 @@
 
 import type { Prng } from '../harness/prng.ts'
 import { Client, type ClientWorld, type Invocation } from './client.ts'
+import { drawCounterWrite } from './counters.ts'
 import type { Compare, KvOp, ModelOp } from './model.ts'
 import { FIXED_TTLS } from './model.ts'
 
@@ -22,9 +23,10 @@ export interface Mix {
   /** In seconds. */
   readonly leaseTtls: readonly number[]
   readonly rollbacks: number
+  readonly counters: number
 }
 
-export function drawMix(prng: Prng, hasFixedLeases: boolean): Mix {
+export function drawMix(prng: Prng, hasFixedLeases: boolean, hasCounters: boolean): Mix {
   return {
     clients: prng.between(2, 6),
     thinkMs: prng.pick([20, 60, 150, 400]),
@@ -39,6 +41,7 @@ export function drawMix(prng: Prng, hasFixedLeases: boolean): Mix {
     leases: prng.pick([0, 0.5, 2]),
     leaseTtls: [2, 3, 8, 3600, ...(hasFixedLeases ? FIXED_TTLS : [])],
     rollbacks: prng.pick([0, 0.5, 2]),
+    counters: hasCounters ? 15 : 0,
   }
 }
 
@@ -129,6 +132,7 @@ export class Workload {
       [mix.bulk / 4, () => write(this.sweep())],
       [mix.compactions, () => write(this.compaction(client))],
       [mix.rollbacks, () => write(this.rollback(client))],
+      [mix.counters, () => write(drawCounterWrite(prng, this.besideCounter()))],
       [mix.leases, () => write(this.lease())],
       [this.leases > 0 ? mix.leases * 2 : 0, () => this.keepAlive()],
     ]
@@ -273,6 +277,11 @@ export class Workload {
       success: prng.chance(0.5) ? ops : prng.shuffle(ops),
       failure: [],
     }
+  }
+
+  /** Draws operations to combine with increments. The sweep can make the entry a long one. */
+  private besideCounter(): KvOp[] {
+    return [this.prng.chance(0.2) ? this.sweep() : this.put(this.hot()), plainRange('k', 'l')]
   }
 
   private rollback(client: Client): ModelOp {

@@ -2,7 +2,7 @@
 import { Errors } from '../../../src/errors/index.ts'
 import { AlarmAction, AlarmType } from '../../../src/etcd/maintenance.ts'
 import { etcd } from '../../proto/generated/etcd.js'
-import type { KvOp, ModelOp } from '../model.ts'
+import type { ModelOp, TxnStep } from '../model.ts'
 import type { AuthChange } from './auth-model.ts'
 
 export class AlarmModel {
@@ -25,7 +25,8 @@ export class AlarmModel {
 }
 
 /** Reports whether the request can grow the database. */
-function mayGrow(request: ModelOp): boolean {
-  if (request.kind !== 'txn') return ['put', 'grant', 'rollback'].includes(request.kind)
-  return [...request.success, ...request.failure].some((op: KvOp) => mayGrow(op))
+function mayGrow(request: ModelOp | TxnStep): boolean {
+  if (request.kind !== 'txn')
+    return ['put', 'increment', 'grant', 'rollback'].includes(request.kind)
+  return [...request.success, ...request.failure].some(mayGrow)
 }

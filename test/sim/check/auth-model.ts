@@ -4,7 +4,7 @@ import { decode } from '../../../src/etcd/codec.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { etcd } from '../../proto/generated/etcd.js'
 import { text } from '../codec.ts'
-import type { KvOp, ModelOp } from '../model.ts'
+import type { ModelOp, TxnStep } from '../model.ts'
 
 const { Method } = quorate.member
 const ROOT = 'root'
@@ -81,7 +81,7 @@ export class AuthModel {
     }
   }
 
-  private checkOp(caller: LoggedCaller, op: KvOp): string | null {
+  private checkOp(caller: LoggedCaller, op: TxnStep): string | null {
     switch (op.kind) {
       case 'range':
         return this.checkRange(caller, op.key, op.end, READ)
@@ -89,6 +89,10 @@ export class AuthModel {
         return (
           this.checkRange(caller, op.key, '', WRITE) ??
           (op.prevKv ? this.checkRange(caller, op.key, '', READ) : null)
+        )
+      case 'increment':
+        return (
+          this.checkRange(caller, op.key, '', WRITE) ?? this.checkRange(caller, op.key, '', READ)
         )
       case 'delete':
         return (

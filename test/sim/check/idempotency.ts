@@ -7,14 +7,13 @@
 import { violated } from '../../harness/faults.ts'
 import type { Op } from '../history.ts'
 import { type IdempotentOp, type Login, tokenOwner } from '../idempotent.ts'
-import { COMPACTED, FUTURE, LEASE_EXISTS, Model, type ModelResponse, NO_LEASE } from '../model.ts'
+import { Model, type ModelResponse, STATE_ERRORS } from '../model.ts'
 import { type AuthChange, DENIED, NO_NAME, NO_USER, OLD_REVISION } from './auth-model.ts'
 import { deepEqual } from './deep-equal.ts'
 import type { Committed } from './steps.ts'
 import type { LoggedRequest, Replayed } from './witness.ts'
 
 const AUTH_ERRORS = [DENIED, NO_NAME, NO_USER, OLD_REVISION]
-const STATE_ERRORS = [COMPACTED, FUTURE, NO_LEASE, LEASE_EXISTS]
 const CHECKED_BEFORE_LOG: readonly string[] = ['grant', 'revoke', 'compact']
 
 /** All calls with the same caller, key and content, and their log entries in order. */
@@ -35,7 +34,7 @@ function expectedResponses({ logged }: Replayed): {
   for (const entry of logged) {
     const { first, error, request } = entry
     if (!first || error !== null || request.kind === 'auth') continue
-    const response = model.apply(request)
+    const response = model.apply(request, entry.firstLease)
     responses.set(entry, { response, revision: model.revision })
   }
   return { responses, model }

@@ -11,7 +11,7 @@ import { checkLinear, type Verdict, type WitnessedWrite } from './linear.ts'
 /** Reports whether the response is from a write that created a revision. */
 function wrote(response: Op['response']): boolean {
   if (response === null) return false
-  if (response.kind === 'put') return true
+  if (response.kind === 'put' || response.kind === 'increment') return true
   if (response.kind === 'delete') return response.deleted > 0
   if (response.kind === 'txn') return response.responses.some((r: KvResponse) => wrote(r))
   return false
@@ -67,6 +67,6 @@ export function checkWithoutLog(ops: readonly Op[]): Verdict {
   return verdict
 }
 
-function toWitnessed(op: Op): WitnessedWrite {
-  return { requestId: op.requestId, request: op.request, internal: false, index: 0, error: null }
+function toWitnessed({ requestId, request, invoked }: Op): WitnessedWrite {
+  return { requestId, request, internal: false, index: 0, error: null, firstLease: BigInt(invoked) }
 }

@@ -1,10 +1,10 @@
 /**
- * Checks that no lease expires early, and that no keepalive succeeds after a lease has ended. The
- * log shows when leases ended, and the history shows which TTLs the clients were granted.
+ * Checks that no lease expires early or without a grant, and that no keepalive succeeds after a lease
+ * has ended. The log shows when leases ended, and the history shows which TTLs were granted.
  */
 import { violated } from '../../harness/faults.ts'
 import { FIXED_TTLS } from '../model.ts'
-import type { WitnessedWrite } from './linear.ts'
+import type { Verdict, WitnessedWrite } from './linear.ts'
 
 /** A grant or keepalive that returned a TTL. */
 export interface Renewal {
@@ -32,19 +32,27 @@ export interface Renewal {
 export function checkLeases(
   renewals: readonly Renewal[],
   witness: readonly WitnessedWrite[],
+  { model, writerOf }: Verdict,
   committedAt: ReadonlyMap<number, number>,
   jumps: readonly { readonly at: number; readonly ms: number }[],
   revoked: ReadonlyMap<string, number>,
   clockSpread: number,
 ): number {
-  const byId = Map.groupBy(renewals, (r) => r.id)
-  const leases = new Set<string>()
-  const fixed = new Set<string>()
+  const counters = model.counterLeases.map(({ id, ttl, revision }): Renewal => {
+    const { startedAt = 0, invoked = 0 } = writerOf.get(revision) ?? {}
+    return { id, ttl, sent: startedAt, order: invoked }
+  })
+  const byId = Map.groupBy([...renewals, ...counters], (r) => r.id)
+  const fixed = new Set(counters.map(({ id }) => id))
+  const leases = new Set(fixed)
+  const granted = new Set(fixed)
   let ended = 0
   for (const { request, requestId, internal, index, error } of witness) {
     if (error !== null) continue
-    if (request.kind === 'grant') leases.add(request.id)
+    if (request.kind === 'grant') for (const ids of [leases, granted]) ids.add(request.id)
     if (request.kind === 'grant' && FIXED_TTLS.includes(request.ttl)) fixed.add(request.id)
+    if (request.kind === 'revoke' && internal && !granted.has(request.id))
+      violated(`lease ${request.id} expired, but no request should have granted it`)
     if (request.kind !== 'revoke' || !leases.delete(request.id)) continue
     const at = committedAt.get(index) ?? 0
     const acknowledged = revoked.get(requestId) ?? Number.POSITIVE_INFINITY

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest'
+import { increment, txn } from '../counters.ts'
 import type { Op } from '../history.ts'
-import type { Kv, KvResponse, ModelOp, ModelResponse, TxnOp } from '../model.ts'
-import { COMPACTED, FUTURE } from '../model.ts'
+import type { IncrementOp, Kv, KvResponse, ModelOp, ModelResponse, TxnOp } from '../model.ts'
+import { COMPACTED, FUTURE, NOT_AN_INTEGER, OUT_OF_BOUNDS, OVERFLOW } from '../model.ts'
 import { checkWithoutLog } from './infer.ts'
 import { checkRegisters } from './register.ts'
 
@@ -366,6 +367,61 @@ describe('the linearizability checker accepts', () => {
 describe('the linearizability checker rejects', () => {
   for (const [name, ops, pattern] of bad)
     test(name, () => expect(() => checkWithoutLog(ops())).toThrow(pattern))
+})
+
+describe('with increments, the linearizability checker', () => {
+  const MAX = String(2n ** 63n - 1n)
+  type Options = Partial<IncrementOp>
+  const add = (at: number, revision: number, value: string, options: Options = {}) =>
+    op([at, at + 1], txn([increment('n', options)]), revision, {
+      kind: 'txn',
+      succeeded: true,
+      responses: [{ kind: 'increment', value }],
+    })
+  const unknown = op([1, 0], txn([increment('n')]), 0, null)
+  const start = (value: string) => put([1, 2], 'n', value, 2)
+  /** A rejected txn that puts x and y before its increment. */
+  const fail = (message: string, options: Options = {}) =>
+    op([3, 4], txn([pair('a'), increment('n', options)]), 2, { kind: 'rejected', message })
+  /** Without a log, a lease's ID is the time at which its increment was invoked. */
+  const read = (lease: string) => get([5, 6], 'n', 3, { ...kv('n', '2', 3, 2, 2), lease })
+  const ttl = { ttl: 9 }
+
+  test.each<[string, Op[]]>([
+    ['an unknown outcome that counted', [unknown, add(3, 3, '2')]],
+    ['an unknown outcome that did not count', [unknown, add(3, 2, '1')]],
+    ['a result at the bound', [add(1, 2, MAX, { by: MAX, max: MAX })]],
+    ['a step back toward the bound', [start('9'), add(3, 3, '8', { by: '-1', max: '5' })]],
+    ['an error at the bound', [start('1'), fail(OUT_OF_BOUNDS, { max: '1' })]],
+    ['an overflow error', [start(MAX), fail(OVERFLOW)]],
+    ['an error for a fraction', [start('1.5'), fail(NOT_AN_INTEGER)]],
+    ['a lease that is kept', [add(1, 2, '1', ttl), add(3, 3, '2', ttl), read('1')]],
+  ])('accepts %s', (_, ops) => {
+    expect(() => checkWithoutLog(ops)).not.toThrow()
+  })
+
+  test.each<[string, Op[], RegExp]>([
+    ['a lost increment', [add(1, 2, '1'), add(3, 3, '1')], /wrong response/],
+    ['an unknown outcome that counted twice', [unknown, add(3, 4, '3')], /no order/],
+    ['a result above max', [add(1, 2, '1', { max: '0' })], /wrong response/],
+    ['a result below min', [add(1, 2, '-1', { by: '-1', min: '0' })], /wrong response/],
+    [
+      'an error within the bound',
+      [start('1'), fail(OUT_OF_BOUNDS, { max: '2' })],
+      /wrong response/,
+    ],
+    ['a wraparound', [start(MAX), add(3, 3, String(-(2n ** 63n)))], /wrong response/],
+    ['an empty value that counts as 0', [start(''), add(3, 3, '1')], /wrong response/],
+    [
+      'a put from a rejected txn',
+      [start(MAX), fail(OVERFLOW), get([5, 6], 'x', 2, kv('x', 'a', 2))],
+      /wrong read/,
+    ],
+    ['a lease that is dropped', [add(1, 2, '1', ttl), add(3, 3, '2'), read('0')], /wrong read/],
+    ['a lease for an existing key', [start('1'), add(3, 3, '2', ttl), read('3')], /wrong read/],
+  ])('rejects %s', (_, ops, pattern) => {
+    expect(() => checkWithoutLog(ops)).toThrow(pattern)
+  })
 })
 
 /** The violations that the register checker can detect from values alone. */

@@ -9,6 +9,7 @@ import { violated } from '../../harness/faults.ts'
 import { formatOp, type Op } from '../history.ts'
 import {
   COMPACTED,
+  COUNTER_ERRORS,
   FUTURE,
   isWrite,
   type KvResponse,
@@ -27,10 +28,14 @@ export interface WitnessedWrite {
   readonly index: number
   /** The error message if auth or an alarm blocked the write, or null. */
   readonly error: string | null
+  /** The lowest ID for the leases that its increments grant. The proposer chooses it. */
+  readonly firstLease: bigint
 }
 
 export interface Verdict {
   readonly model: Model
+  /** The write that created each revision. */
+  readonly writerOf: ReadonlyMap<number, Op>
   readonly checked: number
   readonly unknownApplied: number
   readonly unknownNotApplied: number
@@ -46,7 +51,6 @@ export function checkLinear(ops: readonly Op[], witness: readonly WitnessedWrite
   for (const op of ops) if (op.requestId !== '') byId.set(op.requestId, op)
   const model = new Model()
   const ordered = new Set<Op>()
-  /** The write that created each revision. */
   const writerOf = new Map<number, Op>()
   const compactions: Compacted[] = []
   let latestInvoked = -1
@@ -55,7 +59,7 @@ export function checkLinear(ops: readonly Op[], witness: readonly WitnessedWrite
   const known: { readonly op: Op; readonly expected: ModelResponse; readonly revision: number }[] =
     []
 
-  for (const { requestId, request, error } of witness) {
+  for (const { requestId, request, error, firstLease } of witness) {
     const op = byId.get(requestId)
     if (op === undefined)
       violated(
@@ -69,7 +73,7 @@ export function checkLinear(ops: readonly Op[], witness: readonly WitnessedWrite
     ordered.add(op)
     const before = model.revision
     const expected: ModelResponse =
-      error === null ? model.apply(op.request) : { kind: 'rejected', message: error }
+      error === null ? model.apply(op.request, firstLease) : { kind: 'rejected', message: error }
     if (model.revision !== before) writerOf.set(model.revision, op)
     if (op.request.kind === 'compact' && expected.kind === 'compact')
       compactions.push({ op, revision: op.request.revision })
@@ -103,7 +107,7 @@ export function checkLinear(ops: readonly Op[], witness: readonly WitnessedWrite
     else if (op.request.kind !== 'keepalive') checkRead(op, model, bounds)
   }
   const unknown = ops.filter((op) => op.outcome === 'unknown' && isWrite(op.request)).length
-  return { model, checked, unknownApplied, unknownNotApplied: unknown - unknownApplied }
+  return { model, writerOf, checked, unknownApplied, unknownNotApplied: unknown - unknownApplied }
 }
 
 function checkWrite(
@@ -182,6 +186,8 @@ function checkBounds(op: Op, bounds: Bounds, writerOf: Map<number, Op>): void {
 function checkRejection(op: Op, bounds: Bounds, compactions: readonly Compacted[]): void {
   const { request, response } = op
   if (response?.kind !== 'rejected') return
+  if (COUNTER_ERRORS.includes(response.message))
+    violated(`an increment was rejected for its value, but is not in the log\n  ${formatOp(op)}`)
   const requested = 'revision' in request ? request.revision : 0
   if (response.message === FUTURE) {
     const minimum = op.serializable ? bounds.memberRevisionBefore(op) : bounds.revisionBefore(op)

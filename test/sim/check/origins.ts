@@ -23,7 +23,7 @@ export function checkOrigins(
   const origins = new Map<number, Origin>()
   for (const write of witness) {
     const before = model.revision
-    if (write.error === null) model.apply(write.request)
+    if (write.error === null) model.apply(write.request, write.firstLease)
     if (model.revision > before) origins.set(model.revision, originOf(write, committed))
   }
   for (const { object: name, incarnation } of nodes)

@@ -2,11 +2,12 @@
  * A second, independent linearizability checker that treats each key as a register. It uses Wing
  * and Gong's search with Lowe's memoization, and ignores revisions and the log. A multi-key
  * operation is projected onto each of its keys. This is valid because a linearizable history is
- * also linearizable for each key on its own.
+ * also linearizable for each key on its own. It does not support keys that are incremented,
+ * because each increment with an unknown outcome would double the number of states.
  */
 import { violated } from '../../harness/faults.ts'
 import { formatOp, type Op } from '../history.ts'
-import { isLeased, type KvOp, type KvResponse, type Model, type RollbackOp } from '../model.ts'
+import { isLeased, type KvResponse, type Model, type RollbackOp, type TxnStep } from '../model.ts'
 
 /** A register's value, or null if the key does not exist. */
 export type Value = string | null
@@ -176,7 +177,7 @@ function knownEffects(op: Op, key: string): Choice[] | null {
 }
 
 /** Records a request's effect on the key in `into`. Returns false if the key is not involved. */
-function recordEffect(request: KvOp, result: KvResponse, key: string, into: Choice): boolean {
+function recordEffect(request: TxnStep, result: KvResponse, key: string, into: Choice): boolean {
   if (request.kind === 'put' && request.key === key) {
     into.set = request.value
     return true
@@ -243,10 +244,10 @@ function possibleEffects(op: Op, key: string): Choice[] | null {
 }
 
 /** Returns the values that the key may have after a request. Undefined means unchanged. */
-function effects(request: KvOp, key: string): (Value | undefined)[] {
+function effects(request: TxnStep, key: string): (Value | undefined)[] {
   if (request.kind === 'put') return [request.key === key ? request.value : undefined]
   if (request.kind === 'delete') return [covers(request.key, request.end, key) ? null : undefined]
-  if (request.kind === 'range') return [undefined]
+  if (request.kind === 'range' || request.kind === 'increment') return [undefined]
   const ends = [request.success, request.failure].flatMap((branch) => {
     let after: (Value | undefined)[] = [undefined]
     for (const o of branch) {

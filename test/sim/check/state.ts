@@ -30,7 +30,8 @@ export interface State {
 export function stateAt(committed: readonly Committed[], index: number): State {
   const model = new Model()
   const replayed = replay(committed, index)
-  for (const { request, error } of witnessOf(replayed)) if (error === null) model.apply(request)
+  for (const { request, error, firstLease } of witnessOf(replayed))
+    if (error === null) model.apply(request, firstLease)
   return { index, model, auth: replayed.auth }
 }
 
@@ -74,7 +75,7 @@ function versionLines({ changes, compacted }: Model): string[] {
 }
 
 function expectedLines({ index, model, auth }: State, restored: boolean): Lines {
-  const leases = [...model.leases].sort(([a], [b]) => Number(a) - Number(b))
+  const leases = [...model.leases].sort(([a], [b]) => Number(BigInt(a) - BigInt(b)))
   const marks = [`auth ${auth.revision}`, `compacted ${model.compacted}`]
   return {
     versions: versionLines(model),

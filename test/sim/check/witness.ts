@@ -38,6 +38,7 @@ export interface LoggedRequest {
   readonly first: boolean
   /** The error message if auth or an alarm blocked the request at this index, or null. */
   readonly error: string | null
+  readonly firstLease: WitnessedWrite['firstLease']
 }
 
 export interface Replayed {
@@ -100,7 +101,8 @@ export function replay(committed: readonly Committed[], upTo: number): Replayed 
       authStates.push({ index, auth: auth.copy() })
     const first = isNew && error !== OLD_REVISION
     if (first) counted.set(requestId, index)
-    logged.push({ index, requestId, caller, request, internal, first, error })
+    const firstLease = BigInt(String(wire.firstLease))
+    logged.push({ index, requestId, caller, request, internal, first, error, firstLease })
   }
   return { logged, auth, authStates }
 }
@@ -125,7 +127,8 @@ function requestOf(wire: quorate.member.LogEntry): ModelOp | AuthChange | null {
 /** Returns the key and lease writes in log order. */
 export function witnessOf({ logged }: Replayed): WitnessedWrite[] {
   const out: WitnessedWrite[] = []
-  for (const { requestId, request, internal, index, first, error } of logged)
-    if (first && request.kind !== 'auth') out.push({ requestId, request, internal, index, error })
+  for (const { requestId, request, internal, index, first, error, firstLease } of logged)
+    if (first && request.kind !== 'auth')
+      out.push({ requestId, request, internal, index, error, firstLease })
   return out
 }
