@@ -85,11 +85,14 @@ interface WireResponse {
   readonly kvs?: readonly WireKv[]
   readonly prev_kv?: WireKv
   readonly prev_kvs?: readonly WireKv[]
+  /** The result of an increment. */
+  readonly value?: string
   readonly succeeded?: boolean
   readonly responses?: readonly Readonly<Record<string, WireResponse>>[]
 }
 
-function decodeKvs({ kvs, prev_kv, prev_kvs }: WireResponse): readonly Kv[] {
+function decodeKvs({ kvs, prev_kv, prev_kvs, value }: WireResponse): readonly Kv[] {
+  if (value !== undefined) return [{ ...decodeKv({}), value }]
   return [...(kvs ?? []), ...(prev_kvs ?? []), ...(prev_kv ? [prev_kv] : [])].map(decodeKv)
 }
 
@@ -101,12 +104,14 @@ function encodeStep(step: Step): readonly [path: string, name: string, body: Jso
   }
   if ('delete' in step)
     return ['/v3/kv/deleterange', 'request_delete_range', { key: b64(step.delete), prev_kv: true }]
+  if ('increment' in step)
+    return ['/v3/kv/increment', 'quorate_increment', { key: b64(step.increment), by: step.by }]
   const { get, end } = step
   const body = { key: b64(get), ...(end && { range_end: b64(end) }) }
   return ['/v3/kv/range', 'request_range', body]
 }
 
-/** Executes a transaction. A single unconditional step is sent as a plain put, range or delete. */
+/** Executes a transaction. A single unconditional step is sent as a call of its own. */
 export async function executeTxn(
   url: string,
   request: Request,

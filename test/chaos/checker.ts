@@ -6,6 +6,7 @@ import {
   type CallResponse,
   type Change,
   type Event,
+  type Kv,
   type Request,
   type State,
   type Step,
@@ -142,10 +143,12 @@ function matchChanges({ start, calls, changes }: Observed): {
 } {
   const anomalies: string[] = []
   const byValue = new Map<string, Call>()
+  const byAmount = new Map<number, Call>()
   const byRevision = new Map<number, Call>()
   for (const call of calls) {
     for (const step of [...call.request.success, ...call.request.failure])
       if ('put' in step) byValue.set(step.value, call)
+      else if ('increment' in step) byAmount.set(step.by, call)
     if (call.response !== null && didWrite(call.request, call.response))
       byRevision.set(call.response.revision, call)
   }
@@ -162,6 +165,13 @@ function matchChanges({ start, calls, changes }: Observed): {
     )
     return i < 0 ? undefined : deletions.splice(i, 1)[0]
   }
+  const values = new Map(start.kvs.map(({ key, value }) => [key, value]))
+  /** Finds a put by its value, or an increment by its amount. No client deletes a counter. */
+  const findWriter = ({ key, value }: Kv): Call | undefined =>
+    byValue.get(value) ??
+    (CLUSTER_KEYS.test(key)
+      ? undefined
+      : byAmount.get(Number(value) - Number(values.get(key) ?? 0)))
   const at = new Map<Call, number>()
   const internal: MatchedCall[] = []
   let last = start.revision
@@ -169,10 +179,11 @@ function matchChanges({ start, calls, changes }: Observed): {
     const { revision, events } = change
     if (revision !== last + 1) anomalies.push(`revision ${last} is followed by ${revision}`)
     last = revision
-    const written = events.find(({ kind }) => kind === 'put')?.kv.value
+    const written = events.find(({ kind }) => kind === 'put')?.kv
     const call =
       byRevision.get(revision) ??
-      (written === undefined ? takeDeletion(events[0]?.kv.key) : byValue.get(written))
+      (written === undefined ? takeDeletion(events[0]?.kv.key) : findWriter(written))
+    for (const { kv } of events) values.set(kv.key, kv.value)
     if (call !== undefined) {
       const before = at.get(call)
       if (before !== undefined)
@@ -195,7 +206,8 @@ const hasPut = ({ success }: Request): boolean => success.some((step) => 'put' i
 
 function didWrite(request: Request, { succeeded, results }: CallResponse): boolean {
   return (succeeded ? request.success : request.failure).some(
-    (step, i) => 'put' in step || ('delete' in step && results[i]?.length !== 0),
+    (step, i) =>
+      'put' in step || 'increment' in step || ('delete' in step && results[i]?.length !== 0),
   )
 }
 

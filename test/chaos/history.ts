@@ -13,6 +13,8 @@ export type Step =
   /** If `prev` is set, the response includes the previous value. */
   | { readonly put: string; readonly value: string; readonly lease?: string; readonly prev?: true }
   | { readonly delete: string }
+  /** The result is a pair with nothing but the new value. */
+  | { readonly increment: string; readonly by: number }
   /** If `end` is set, the step reads the range from `get` to `end`. */
   | { readonly get: string; readonly end?: string }
 

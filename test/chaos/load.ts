@@ -7,6 +7,7 @@ import { DefiniteFailure, executeTxn, fetchState } from './api.ts'
 import type { Call, CallResponse, Request, State, Step } from './history.ts'
 
 const KEYS = 8
+const COUNTERS = 2
 export const PREFIX = 'kv/'
 const PREFIX_END = 'kv0'
 const RESPONSE_MS = 3000
@@ -20,6 +21,10 @@ const RETRY_MS = 20
 const SERIALIZABLE_RATE = 0.1
 const IDEMPOTENT_RATE = 0.3
 const MAX_ATTEMPTS = 10
+const INCREMENT_RATE = 0.15
+
+/** The amount of the latest increment by any client. */
+let lastAmount = 0
 
 /** Runs the key-value clients and records their operations. */
 export class Load {
@@ -29,14 +34,14 @@ export class Load {
   /** The results of serializable reads. */
   readonly states: State[] = []
   readonly #endpoints: readonly string[]
-  readonly #supportsIdempotency: boolean
+  readonly #isQuorate: boolean
   readonly #stopped = new AbortController()
   #running: Promise<unknown> = Promise.resolve()
 
-  /** If `supportsIdempotency` is set, some requests carry an idempotency key and are retried. */
-  constructor(endpoints: readonly string[], supportsIdempotency: boolean) {
+  /** If `isQuorate` is set, the clients also use increments, and retries with idempotency keys. */
+  constructor(endpoints: readonly string[], isQuorate: boolean) {
     this.#endpoints = endpoints
-    this.#supportsIdempotency = supportsIdempotency
+    this.#isQuorate = isQuorate
   }
 
   /** Starts the clients. Each load on the same cluster must use a different `round`. */
@@ -57,9 +62,12 @@ export class Load {
     const known = new Map<string, number>()
     for (let iteration = 0, at = firstIndex; !this.#stopped.signal.aborted; iteration++) {
       if (prng.chance(SERIALIZABLE_RATE)) await this.#readLocalState(this.#endpoint(at))
-      const request = drawRequest(prng, `${name}.${iteration}`, known)
-      const id =
-        this.#supportsIdempotency && prng.chance(IDEMPOTENT_RATE) ? randomHex(prng) : undefined
+      const value = `${name}.${iteration}`
+      const request =
+        this.#isQuorate && prng.chance(INCREMENT_RATE)
+          ? drawIncrement(prng, value)
+          : drawRequest(prng, value, known)
+      const id = this.#isQuorate && prng.chance(IDEMPOTENT_RATE) ? randomHex(prng) : undefined
       const response = await this.invoke(name, at, request, id)
       for (const { key, mod } of response?.results.flat() ?? []) known.set(key, mod)
       // Fail over to the next member.
@@ -117,6 +125,14 @@ export class Load {
 
 function randomHex(prng: Prng): string {
   return Buffer.from(prng.bytes(16)).toString('hex')
+}
+
+/** Draws an increment, alone or after a put. Every amount is unique, so it identifies the call. */
+function drawIncrement(prng: Prng, value: string): Request {
+  const step = { increment: `${PREFIX}count/${prng.int(COUNTERS)}`, by: ++lastAmount }
+  const put = { put: `${PREFIX}${prng.int(KEYS)}`, value }
+  const success = prng.chance(0.5) ? [step] : [put, step, { get: step.increment }]
+  return { compare: [], success, failure: [] }
 }
 
 /** Draws a random request. Every value is unique, so it identifies the call that wrote it. */

@@ -1,4 +1,4 @@
-/** Self-tests for the checker: one valid history, and histories with one violation each. */
+/** Self-tests for the checker: valid histories, and histories with one violation each. */
 
 import type { Observed } from './checker.ts'
 import type { Call, Change, Kv, Request, Step } from './history.ts'
@@ -67,6 +67,20 @@ function withWatch(...changes: (Change | undefined)[]): Observed {
   return { ...VALID, watches: [{ name: 'a watch', changes: received }] }
 }
 
+/**
+ * Adds an increment by 1 with an unknown outcome, and one by 10 that returns `result` at revision 7.
+ * The counter takes the given values.
+ */
+function withIncrements(result: string, ...values: string[]): Observed {
+  const returned = { key: '', value: result, create: 0, mod: 0, version: 0 }
+  const calls = [
+    call('x', [15, 16], { increment: 'n', by: 1 }, null),
+    call('y', [17, 18], { increment: 'n', by: 10 }, 7, returned),
+  ]
+  const changes = values.map((value, i) => put(6 + i, kv('n', value, 6 + i, 1 + i)))
+  return { ...VALID, calls: [...CALLS, ...calls], changes: [...CHANGES, ...changes] }
+}
+
 const [first, second, third, fourth] = CHANGES
 
 export const PLANTED: readonly (readonly [name: string, observed: Observed, isValid?: true])[] = [
@@ -85,6 +99,10 @@ export const PLANTED: readonly (readonly [name: string, observed: Observed, isVa
     'a write that no client requested',
     { ...VALID, changes: [...CHANGES, put(6, kv('c', '?', 6))] },
   ],
+  ['two increments', withIncrements('11', '1', '11'), true],
+  ['an increment that overwrites another', withIncrements('10', '1', '10')],
+  ['an increment that returns the old value', withIncrements('1', '1', '11')],
+  ['an increment applied twice', withIncrements('11', '1', '11', '12')],
   ['a member with a state that never existed', { ...VALID, states: [{ revision: 4, kvs: [A2] }] }],
   ['a lease that expires early', { ...VALID, leases: [{ key: 'a', begin: 0, until: 13 }] }],
   [

@@ -2,6 +2,7 @@ package main
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/anishathalye/porcupine"
@@ -33,6 +34,9 @@ type step struct {
 	Delete string `json:"delete,omitempty"`
 	Get    string `json:"get,omitempty"`
 	End    string `json:"end,omitempty"`
+
+	Increment string `json:"increment,omitempty"`
+	By        int64  `json:"by,omitempty"`
 }
 
 type request struct {
@@ -117,6 +121,15 @@ func (s *state) execute(t step, revision int64) []kv {
 		}
 		s.Revision = revision
 		return prev
+	case t.Increment != "":
+		var old int64
+		if at, found := s.find(t.Increment); found {
+			// Only increments write to a counter, so its value is an integer.
+			old, _ = strconv.ParseInt(s.Kvs[at].Value, 10, 64)
+		}
+		sum := strconv.FormatInt(old+t.By, 10)
+		s.execute(step{Put: t.Increment, Value: sum}, revision)
+		return []kv{{Value: sum}}
 	case t.Delete != "":
 		at, found := s.find(t.Delete)
 		if !found {
