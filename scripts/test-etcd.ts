@@ -46,6 +46,9 @@ const COMPARISONS: Readonly<Record<string, (dir: string) => Promise<Script>>> = 
   alarms: withBoth('test/etcd/alarms.ts'),
   headers: withBoth('test/etcd/headers.ts'),
   metrics: withBoth('test/etcd/metrics.ts'),
+  async increments(dir) {
+    return { args: ['test/etcd/increments.ts', await servers.etcd(dir)] }
+  },
   async etcdctl(dir) {
     return { args: ['test/clients/etcdctl.ts', etcdProgram('etcdctl'), ...(await startBoth(dir))] }
   },

@@ -15,6 +15,7 @@ import { b64 } from '../harness/encoding.ts'
 import { addMember, call, eventually, RESPONSE_MS } from './api.ts'
 import { everywhere, type Layout, MEMBERS, type MemberName, MixedDeployment } from './deployment.ts'
 import { checkHistoryAfterFinalize, writeOldValue } from './history.ts'
+import { checkIncrements } from './increments.ts'
 import { checkFixedLeases } from './leases.ts'
 import { recordedReleases } from './releases.ts'
 import { endRollouts, listResults, promoteRollout, startRollout } from './rollouts.ts'
@@ -187,6 +188,7 @@ async function checkPhase(state: string, formatOf: 'old' | 'new'): Promise<void>
   const { builds, layout } = deployment
   await endRollouts(historyUrl(), builds[formatOf].format)
   await checkFixedLeases(historyUrl(), builds[formatOf].format)
+  await checkIncrements(deployment, historyUrl(), builds[formatOf].format)
   await workload.checkPhase(namedClusters)
   const { clusters } = await eventually(readStatus)
   assert.deepEqual(
