@@ -26,9 +26,12 @@ const PARTS = [
 /** The benchmarks that run if none are named. */
 const DEFAULT_PARTS = PARTS.filter((name) => name !== 'year' && name !== 'scale')
 export type Part = (typeof PARTS)[number]
+const DISTANCE_STEPS = ['jobs', 'idle', 'load'] as const
+export type DistanceStep = (typeof DISTANCE_STEPS)[number]
 
 export interface Options {
   readonly parts: ReadonlySet<Part>
+  readonly steps: readonly DistanceStep[]
   readonly seconds: number
   readonly rounds: number
   readonly long: boolean
@@ -55,7 +58,7 @@ Benchmarks (default: all except year and scale):
   neighbors  latency of small calls while other clients send heavy ones
   attacks    a user's slowest put while another user sends bursts of expensive calls
   startup    CPU time to load the deployed bundle and to serve its first binding call
-  distance   latency from each region of a multi-region cluster, alone and under load
+  distance   time of an app's jobs from three regions, compared with etcd and one Durable Object
   config     cached reads, settled writes and read replicas, also in outages and in a large fleet
   config-model
              only the steps of config that run on virtual time: a quiet app, slow members, fleets
@@ -73,9 +76,10 @@ Options:
   --rounds N         number of interleaved rounds   3 (--long: 7)
   --sizes A,B        small and large key counts     1000,100000 (--long: 1000,1000000)
   --keys N           number of keys for scale       1000000
-  --before DIR       compare distance, routes, watch, growth, deletion, neighbors and startup
+  --steps A,B        steps of distance              jobs,idle,load
+  --before DIR       compare routes, watch, growth, deletion, neighbors and startup
                      with another checkout (create it with git worktree add, then run npm ci in it)
-  --chart FILE       draw the results of distance or year as an SVG file
+  --chart FILE       draw the results of year, or of distance's load step, as an SVG file
   --long             use the full counts, which takes more than half an hour
   --json             write JSON to stdout and the tables to stderr
 
@@ -90,7 +94,9 @@ export function parseOptions(argv: readonly string[]): Options | 'help' {
   const { values, positionals } = readArgs(argv)
   if (values.help) return 'help'
   const long = values.long ?? false
-  const parts = new Set(positionals.length > 0 ? positionals.map(parsePart) : DEFAULT_PARTS)
+  const named = positionals.map((name) => parseName('benchmark', PARTS, name))
+  const parts = new Set(named.length > 0 ? named : DEFAULT_PARTS)
+  const steps = values.steps?.split(',').map((name) => parseName('step', DISTANCE_STEPS, name))
   const sizes = parseNumbers('--sizes', values.sizes ?? (long ? '1000,1000000' : '1000,100000'))
   const [small, large] = sizes
   if (
@@ -104,6 +110,7 @@ export function parseOptions(argv: readonly string[]): Options | 'help' {
   }
   return {
     parts,
+    steps: steps ?? DISTANCE_STEPS,
     seconds: parsePositive('--seconds', values.seconds ?? (long ? '3' : '1')),
     rounds: Math.ceil(parsePositive('--rounds', values.rounds ?? (long ? '7' : '3'))),
     long,
@@ -127,6 +134,7 @@ function readArgs(argv: readonly string[]) {
         rounds: string,
         sizes: string,
         keys: string,
+        steps: string,
         before: string,
         long: boolean,
         json: boolean,
@@ -139,11 +147,11 @@ function readArgs(argv: readonly string[]) {
   }
 }
 
-function parsePart(name: string): Part {
-  const known = PARTS.find((p) => p === name)
+function parseName<T extends string>(kind: string, valid: readonly T[], name: string): T {
+  const known = valid.find((p) => p === name)
   if (known === undefined)
     throw new OptionError(
-      `unknown benchmark ${JSON.stringify(name)}. Valid names: ${PARTS.join(' ')}`,
+      `unknown ${kind} ${JSON.stringify(name)}. Valid names: ${valid.join(' ')}`,
     )
   return known
 }

@@ -6,6 +6,8 @@ export interface Table {
   readonly head: readonly string[]
   readonly rows: readonly (readonly string[])[]
   readonly notes?: readonly string[]
+  /** True to print the table as Markdown, for a page that publishes it. */
+  readonly isMarkdown?: boolean
 }
 
 /** A measurement and its performance target. */
@@ -27,14 +29,14 @@ export interface BenchmarkResult {
   readonly failures: readonly string[]
 }
 
-export function formatTable({ title, head, rows, notes = [] }: Table): string {
+export function formatTable({ title, head, rows, notes = [], isMarkdown }: Table): string {
   const all = [head, ...rows]
   const widths = head.map((_, column) => Math.max(...all.map((row) => row[column]?.length ?? 0)))
-  const line = (row: readonly string[]) =>
-    row
-      .map((cell, i) => (i === 0 ? cell.padEnd(widths[i] ?? 0) : cell.padStart(widths[i] ?? 0)))
-      .join('  ')
-  const rule = widths.map((width) => '-'.repeat(width)).join('  ')
+  const line = (row: readonly string[]) => {
+    const cells = row.map((cell, i) => cell[i === 0 ? 'padEnd' : 'padStart'](widths[i] ?? 0))
+    return isMarkdown ? `| ${cells.join(' | ')} |` : cells.join('  ')
+  }
+  const rule = line(widths.map((width, i) => (isMarkdown && i > 0 ? ':' : '').padStart(width, '-')))
   return [
     `\n${title}`,
     '',

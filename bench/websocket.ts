@@ -27,12 +27,7 @@ export class RawSocket {
   #rest: Buffer = Buffer.alloc(0)
   #upgraded = false
 
-  constructor(
-    port: number,
-    path: string,
-    events: RawSocketEvents,
-    headers: Readonly<Record<string, string>> = {},
-  ) {
+  constructor(port: number, path: string, events: RawSocketEvents) {
     this.#events = events
     this.#socket = connect({ port, host: '127.0.0.1' })
     this.#socket.setNoDelay(true)
@@ -41,9 +36,6 @@ export class RawSocket {
     this.#socket.once('close', () => events.close?.())
     this.#socket.write(
       `GET ${path} HTTP/1.1\r\nHost: 127.0.0.1:${port}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n` +
-        Object.entries(headers)
-          .map(([name, value]) => `${name}: ${value}\r\n`)
-          .join('') +
         `Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: ${btoa('0123456789abcdef')}\r\n\r\n`,
     )
   }

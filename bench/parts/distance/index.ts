@@ -1,206 +1,165 @@
 /**
- * Measures the latency of calls from each region of a multi-region cluster, alone and under load.
- * Delays between members follow the distances between their regions.
+ * Measures how long an app's everyday jobs take from each region. Messages are delayed according to
+ * the distances between the regions.
  */
-
 import { writeFileSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { regionsForHome } from '../../../packages/cli/src/deploy/geography.ts'
 import { findEtcd } from '../../../test/etcd/find.ts'
-import type { Options } from '../../options.ts'
-import { type BenchmarkResult, number, type Table, type Verdict } from '../../report.ts'
-import { quantile } from '../../stats.ts'
-import { drawChart } from './chart.ts'
+import type { DistanceStep, Options } from '../../options.ts'
+import { atMost, type BenchmarkResult } from '../../report.ts'
 import {
-  clientTripMs,
-  roundTripMs,
-  type Subject,
-  send,
-  startDistantEtcd,
-  startQuorate,
-} from './subjects.ts'
-import {
-  AFTER_EVICTION,
-  ALONE,
-  OVERLAPPING,
-  RATES,
-  SEQUENTIAL,
-  TOGETHER,
-  type Workload,
-} from './workloads.ts'
+  type App,
+  QUORATE,
+  REGIONS,
+  startOnEtcd,
+  startOnQuorate,
+  startOnSingleObject,
+} from './apps.ts'
+import { findSample, latency, Measurements, type Sample } from './measure.ts'
+import { chart, type Ratio, tables } from './tables.ts'
+import * as jobs from './workloads.ts'
 
-const QUORATE = 'Quorate'
+const [HOME] = REGIONS
+const FIVE_VOTERS = ['weur', 'eeur', 'enam', 'wnam', 'apac']
+/** Keeps the calls to different idle clusters apart, because they share the CPU. */
+const STAGGER_MS = 3000
 
-/** A placement of voters. The leader is in the first region. */
-interface Layout {
-  readonly regions: readonly string[]
-  readonly workloads: readonly Workload[]
+interface Step {
+  readonly measurements: Measurements
+  readonly options: Options
+  /** Warms up an app, and stops it at the end of the step. */
+  readonly use: (app: App) => Promise<App>
 }
 
-const THREE_VOTERS: Layout = {
-  regions: ['weur', 'enam', 'apac'],
-  workloads: [...SEQUENTIAL, ...OVERLAPPING, ...AFTER_EVICTION],
-}
-const FIVE_VOTERS: Layout = {
-  regions: ['weur', 'eeur', 'enam', 'wnam', 'apac'],
-  workloads: SEQUENTIAL,
+const STEPS: Record<DistanceStep, (step: Step) => Promise<Ratio[]>> = {
+  jobs: everydayJobs,
+  idle: idleCalls,
+  load: callsUnderLoad,
 }
 
-/** The measurements of one workload from one region. */
-interface Row {
-  readonly call: string
-  readonly load: string
-  readonly region: string
-  readonly networkMs: number
-  /** Keyed by the name of the subject. */
-  readonly samples: Record<string, { readonly ms: number[]; peerMessages: number }>
-}
-
-type Log = (text: string) => void
-
-export async function distance(options: Options, log: Log): Promise<BenchmarkResult> {
-  const rows = await measure(THREE_VOTERS, options, log)
-  const fiveVoters = options.long ? await measure(FIVE_VOTERS, options, log) : []
-  if (options.chart !== null) writeFileSync(options.chart, chart(rows))
+export async function distance(
+  options: Options,
+  log: (text: string) => void,
+): Promise<BenchmarkResult> {
+  const samples: Sample[] = []
+  const ratios: Ratio[] = []
+  const failures: string[] = []
+  for (const name of options.steps) {
+    const measurements = new Measurements(options, log)
+    const apps: App[] = []
+    const use = (app: App) => {
+      apps.push(app)
+      return warmUp(app)
+    }
+    try {
+      ratios.push(...(await STEPS[name]({ measurements, options, use })))
+    } finally {
+      await Promise.all(apps.map((app) => app.stop()))
+    }
+    samples.push(...measurements.samples)
+    failures.push(...measurements.failures)
+  }
+  if (options.chart !== null && options.steps.includes('load'))
+    writeFileSync(options.chart, chart(samples))
   return {
     name: 'distance',
-    tables: [table(THREE_VOTERS, rows), ...(options.long ? [table(FIVE_VOTERS, fiveVoters)] : [])],
-    verdicts: verdicts(rows),
-    data: { threeVoters: rows, fiveVoters },
-    failures: [],
+    tables: tables(samples, ratios),
+    // Every region must meet a target.
+    verdicts: ratios.map(({ what, values, wanted }) => atMost(what, Math.max(...values), wanted)),
+    data: { samples, ratios },
+    failures,
   }
 }
 
-async function measure({ regions, workloads }: Layout, options: Options, log: Log) {
+/** Keeps compilation and each isolate's first call out of the times that others are divided by. */
+async function warmUp(app: App): Promise<App> {
+  await app.restoreLeader?.()
+  const operations = (['put', 'get', 'putByHttp'] as const).filter(app.supports)
+  for (const operation of operations) {
+    const calls = Array.from({ length: 15 }, () => REGIONS).flat()
+    await Promise.all(calls.map((region) => app.call(region, operation, 'warm')))
+  }
+  return app
+}
+
+/** Starts the app on Quorate, which is first in the result, and on its alternatives. */
+async function startCompared({ use }: Step): Promise<App[]> {
   const etcd = findEtcd()
-  const subjects: Subject[] = []
-  try {
-    subjects.push(await startQuorate(QUORATE, regions))
-    if (etcd !== null) subjects.push(await startDistantEtcd(etcd.binary, regions))
-    if (options.before !== null)
-      subjects.push(await startQuorate('before', regions, { root: options.before }))
-    const rows: Row[] = []
-    for (const workload of workloads) {
-      log(`distance: ${regions.length} voters, ${workload.call}, ${workload.load}`)
-      const measured = subjects.filter(({ name }) => !(workload.quorateOnly && name === 'etcd'))
-      for (const at of regions.keys())
-        rows.push(await measureRow(workload, regions, at, measured, options))
-    }
-    return rows
-  } finally {
-    for (const subject of subjects.reverse()) await subject.stop()
-  }
+  return [
+    await use(await startOnQuorate(QUORATE)),
+    ...(etcd === null ? [] : [await use(await startOnEtcd(etcd.binary))]),
+    await use(await startOnSingleObject()),
+  ]
 }
 
-/** Measures one workload from the region at index `at`. The subjects take turns. */
-async function measureRow(
-  workload: Workload,
-  regions: readonly string[],
-  at: number,
-  subjects: readonly Subject[],
-  { rounds, seconds }: Options,
-): Promise<Row> {
-  const { call, load, run, networkMs } = workload
-  const isCold = AFTER_EVICTION.includes(workload)
-  const samples: Row['samples'] = {}
-  for (let round = 0; round < (isCold ? 1 : rounds); round++) {
-    for (const { name, endpoints, peerMessages } of subjects) {
-      const [atLeader, local] = [endpoints[0], endpoints[at]]
-      if (atLeader === undefined || local === undefined) throw new Error(`no endpoint ${at}`)
-      // The cluster may have slept during another subject's turn. Wake it and its connections.
-      for (let i = 0; i < 3; i++) await send(local, '/v3/kv/put', { key: btoa('wake') })
-      samples[name] ??= { ms: [], peerMessages: 0 }
-      const sample = samples[name]
-      const before = await peerMessages()
-      sample.ms.push(...(await run({ local, atLeader }, seconds)))
-      sample.peerMessages += (await peerMessages()) - before
-    }
-  }
-  const network = { r: roundTripMs(regions, 0, at), q: quorumMs(regions), voters: regions.length }
-  return { call, load, region: regions[at] ?? '', networkMs: networkMs(network), samples }
-}
-
-/** Returns the round trip from the leader to its nearest quorum, in milliseconds. */
-function quorumMs(regions: readonly string[]): number {
-  const trips = regions.map((_, to) => roundTripMs(regions, 0, to)).sort((a, b) => a - b)
-  return trips[Math.floor(regions.length / 2)] ?? Number.NaN
-}
-
-/** Returns a quantile of a subject's latencies, or NaN if it was not measured. */
-function latency(row: Row | undefined, subject: string, q: number): number {
-  return quantile(Float64Array.from(row?.samples[subject]?.ms ?? []).sort(), q)
-}
-
-function hasRate({ load }: Row): boolean {
-  return RATES.some((rate) => rate.load === load)
-}
-
-function table({ regions }: Layout, rows: readonly Row[]): Table {
-  const subjects = Object.keys(rows[0]?.samples ?? {})
-  const columns = (row: Row, subject: string): number[] => {
-    const sample = hasRate(row) ? row.samples[subject] : undefined
-    const messages = sample === undefined ? Number.NaN : sample.peerMessages / sample.ms.length
-    const quantiles = [0.5, 0.9, 0.99].map((q) => latency(row, subject, q))
-    return subject === 'etcd' ? quantiles : [...quantiles, messages]
-  }
-  const head = (subject: string): string[] =>
-    [`${subject} p50`, 'p90', 'p99', 'messages'].slice(0, subject === 'etcd' ? 3 : 4)
+/** Divides the time of `job` on `app` by the time of `base` on Quorate, for each region. */
+function ratio(step: Step, job: jobs.Job, wanted: number, base = jobs.PUT, app = QUORATE): Ratio {
+  const { samples } = step.measurements
+  const values = REGIONS.map(
+    (region) =>
+      latency(findSample(samples, job, app, region), job.quantile) /
+      latency(findSample(samples, base, QUORATE, region)),
+  )
   return {
-    title: `Distance: HTTP to the Worker in strict mode, ${regions.length} voters, leader in ${regions[0]}`,
-    head: ['ms', 'load', 'region', 'network', ...subjects.flatMap(head)],
-    rows: rows.map((row) => [
-      row.call,
-      row.load,
-      row.region,
-      ...[row.networkMs, ...subjects.flatMap((subject) => columns(row, subject))].map(number),
-    ]),
-    notes: [
-      '"network" is the sum of the round trips between members that Quorate needs. "messages" are between members, per call.',
-      `Each client is also a round trip from its own member: ${regions.map((r) => `${clientTripMs(r)} ms in ${r}`).join(', ')}.`,
-      "Strict mode adds Cloudflare's estimated commit latency and cold starts. etcd commits to the local disk.",
-    ],
+    what: `${job.name} ÷ ${base.name.replace(/^./, (c) => c.toLowerCase())}`,
+    values,
+    wanted,
   }
 }
 
-/** Draws the lowest rate, because the others depend on the machine's spare CPU time. */
-function chart(rows: readonly Row[]): string {
-  const load = RATES[0]?.load
-  const groups = rows
-    .filter((row) => row.load === load && row.networkMs > 0)
-    .map((row) => ({
-      label: `${row.call} from ${row.region}`,
-      bars: Object.keys(row.samples).map((series) => ({
-        series,
-        p50: latency(row, series, 0.5),
-        p99: latency(row, series, 0.99),
-      })),
-    }))
-  return drawChart(`Latency over HTTP at ${load} on an emulated network, leader in weur`, groups)
+async function everydayJobs(step: Step): Promise<Ratio[]> {
+  const { measurements, options, use } = step
+  const apps = await startCompared(step)
+  // Another app's CPU time must not add to the put that the targets are multiples of.
+  await measurements.run([jobs.PUT, jobs.PUT_BY_HTTP], apps.slice(0, 1))
+  await measurements.run([jobs.PUT], apps.slice(1))
+  await measurements.run([jobs.GET, jobs.SERIALIZABLE_GET, jobs.STM_ONE, jobs.STM_TWO], apps)
+  await measurements.run([jobs.EXCLUSION, jobs.LOCK], apps)
+  await measurements.run([jobs.INCREMENT_BURST, jobs.INCREMENT_RATE], apps)
+
+  const home = await use(await startOnQuorate(`\`--home ${HOME}\``, regionsForHome(HOME)))
+  const five = options.long ? [await use(await startOnQuorate('Five voters', FIVE_VOTERS))] : []
+  await measurements.run([jobs.PUT, jobs.GET], [home, ...five])
+  const atHome = ratio(step, jobs.PUT, 0.6, jobs.PUT, home.name)
+  return [
+    ratio(step, jobs.PUT, 1.1, jobs.PUT_BY_HTTP),
+    ratio(step, jobs.STM_ONE, 1.25),
+    ratio(step, jobs.STM_TWO, 1.45),
+    ratio(step, jobs.LOCK, 1.4),
+    ratio(step, jobs.INCREMENT_BURST, 4),
+    ratio(step, jobs.INCREMENT_RATE, 1.5),
+    { ...atHome, what: `Put with ${home.name} ÷ put`, values: atHome.values.slice(0, 1) },
+  ]
 }
 
-/** Checks each target against the worst region, because every region must meet it. */
-function verdicts(rows: readonly Row[]): Verdict[] {
-  const againstAlone = (call: string, load: string, q: number): number => {
-    const ratios = rows
-      .filter((row) => row.call === call && row.load === load)
-      .map((row) => {
-        const alone = rows.find(
-          (r) => r.call === call && r.load === ALONE && r.region === row.region,
-        )
-        return latency(row, QUORATE, q) / latency(alone, QUORATE, 0.5)
-      })
-    return Math.max(...ratios)
+/** Each region has its own clusters, so that all can wait at once without waking each other. */
+async function idleCalls(step: Step): Promise<Ratio[]> {
+  const idle = [jobs.PUTS.idle, jobs.GETS.idle]
+  const deployments = []
+  for (const region of REGIONS) {
+    const apps = await startCompared(step)
+    await step.measurements.run([jobs.PUT], apps.slice(0, 1), [region])
+    deployments.push({ region, apps })
   }
-  return ['put', 'linearizable get'].flatMap((call) => [
-    {
-      what: `${call}: ${TOGETHER} ÷ alone`,
-      value: againstAlone(call, TOGETHER, 0.5),
-      wanted: 1.1,
-      atLeast: false,
-    },
-    ...RATES.map(({ load }) => ({
-      what: `${call}: p90 at ${load} ÷ p50 alone`,
-      value: againstAlone(call, load, 0.9),
-      wanted: 1.25,
-      atLeast: false,
-    })),
+  await Promise.all(
+    deployments.map(async ({ region, apps }, i) => {
+      await sleep(i * STAGGER_MS)
+      await step.measurements.run(idle, apps, [region])
+    }),
+  )
+  return idle.map((job) => ratio(step, job, 1.15))
+}
+
+async function callsUnderLoad(step: Step): Promise<Ratio[]> {
+  const apps = await startCompared(step)
+  const calls = [jobs.PUTS, jobs.GETS]
+  const loads = calls.flatMap(({ alone, four, slow, fast }) => [alone, four, slow, fast])
+  await step.measurements.run([...loads, jobs.WATCH], apps)
+  await step.measurements.run([jobs.PUTS.evicted, jobs.GETS.evicted], apps.slice(0, 1))
+  return calls.flatMap(({ alone, four, slow, fast }) => [
+    ratio(step, four, 1.1, alone),
+    ratio(step, slow, 1.25, alone),
+    ratio(step, fast, 1.25, alone),
   ])
 }

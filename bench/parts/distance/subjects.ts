@@ -5,7 +5,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { oneWayMs, REGION_HEADER } from '../../../packages/server/src/cluster/distances.ts'
 import { readDistances } from '../../../packages/server/src/cluster/rtt.ts'
 import { injectFault } from '../../../test/harness/strict.ts'
-import { call, get, sendOnce } from '../../http.ts'
 import {
   awaitLeader,
   type Cluster,
@@ -16,7 +15,8 @@ import { startEtcd } from '../../targets/etcd.ts'
 import type { Target } from '../../targets/target.ts'
 
 const TIMEOUT_MS = 30_000
-const PEER_MESSAGES = /^quorate_peer_(?:stream_messages|requests)_total (\d+)$/gm
+/** To enforce the memory limit, strict mode pauses each process twice a second to walk its heap. */
+export const NO_MEMORY_LIMIT = 's all memoryBytes=999999999999'
 
 /** How a client in one region reaches a cluster. */
 export interface Endpoint {
@@ -30,12 +30,10 @@ export interface Endpoint {
 export interface Subject extends Target {
   /** One endpoint per region. */
   readonly endpoints: readonly Endpoint[]
-  /** Returns the number of messages that the members have sent each other, or NaN if unknown. */
-  peerMessages(): Promise<number>
 }
 
 /** Returns the round trip in milliseconds between the members at indexes `a` and `b`. */
-export function roundTripMs(regions: readonly string[], a: number, b: number): number {
+function roundTripMs(regions: readonly string[], a: number, b: number): number {
   return a === b ? 0 : clientTripMs(regions[a] ?? '', regions[b] ?? '')
 }
 
@@ -51,7 +49,7 @@ export function clientTripMs(from: string, to = from): number {
 export async function startQuorate(
   name: string,
   regions: readonly string[],
-  { args = [], ...options }: Pick<ClusterOptions, 'root' | 'entry' | 'args'> = {},
+  { args = [], ...options }: Pick<ClusterOptions, 'entry' | 'args'> = {},
 ): Promise<Subject & Cluster> {
   const placement = ['--regions', regions.join(), '--rtt', `world:${regions[0]}`, '--leaders', 'm1']
   const cluster = await startCluster({
@@ -60,8 +58,7 @@ export async function startQuorate(
     args: ['--strict', '--no-grpc', ...placement, ...args],
     ...options,
   })
-  // To enforce the memory limit, strict mode pauses each process twice a second and walks its heap.
-  await injectFault(cluster.dir, 's all memoryBytes=999999999999')
+  await injectFault(cluster.dir, NO_MEMORY_LIMIT)
   await awaitLeader(cluster)
   const memberPorts = regions.map((_, i) => cluster.port + 2 + i)
   await moveLeaderToFirst(memberPorts)
@@ -71,11 +68,6 @@ export async function startQuorate(
       port: cluster.port,
       headers: { [REGION_HEADER]: region },
     })),
-    async peerMessages() {
-      const pages = await Promise.all(memberPorts.map((p) => sendOnce(p, get(p, '/metrics'))))
-      const counters = pages.flatMap(({ body }) => [...body.toString().matchAll(PEER_MESSAGES)])
-      return counters.reduce((sum, [, value]) => sum + Number(value), 0)
-    },
   }
 }
 
@@ -85,7 +77,8 @@ export async function startDistantEtcd(
   regions: readonly string[],
 ): Promise<Subject> {
   const etcd = await startEtcd(binary, { members: regions.length, withLatency: true })
-  const ids = await Promise.all(etcd.clients.map(idOf))
+  const statuses = await Promise.all(etcd.clients.map((port) => statusAt(port)))
+  const ids = statuses.map(({ header }) => header.member_id)
   await moveLeaderToFirst(etcd.clients)
   const indexes = new Map(ids.map((id, i) => [BigInt(id).toString(16), i]))
   const oneWay = regions.map((_, a) => regions.map((_, b) => roundTripMs(regions, a, b) / 2))
@@ -97,7 +90,6 @@ export async function startDistantEtcd(
       headers: {},
       oneWayMs: clientTripMs(regions[i] ?? '') / 2,
     })),
-    peerMessages: async () => Number.NaN,
   }
 }
 
@@ -106,22 +98,23 @@ interface Status {
   readonly leader?: string
 }
 
-async function idOf(port: number): Promise<string> {
-  return (await call<Status>(port, '/v3/maintenance/status', {})).header.member_id
+function statusAt(port: number, headers = {}): Promise<Status> {
+  return send({ port, headers }, '/v3/maintenance/status', {})
 }
 
-export async function moveLeaderToFirst(ports: readonly number[]): Promise<void> {
+/** Makes the member at the first port the leader. Returns true if another member was the leader. */
+export async function moveLeaderToFirst(ports: readonly number[], headers = {}): Promise<boolean> {
   const deadline = Date.now() + TIMEOUT_MS
-  const first = ports[0] ?? 0
-  const own = await idOf(first)
-  for (;;) {
-    const { leader } = await call<Status>(first, '/v3/maintenance/status', {})
-    if (leader === own) return
+  for (let hasMoved = false; ; await sleep(200)) {
+    const { leader, header } = await statusAt(ports[0] ?? 0, headers)
+    if (leader === header.member_id) return hasMoved
     if (Date.now() > deadline) throw new Error('timed out moving the leader to the first region')
-    for (const port of ports)
-      if ((await idOf(port)) === leader)
-        await call(port, '/v3/maintenance/transfer-leadership', { targetID: own }).catch(() => {})
-    await sleep(200)
+    for (const port of ports) {
+      if ((await statusAt(port, headers)).header.member_id !== leader) continue
+      hasMoved = true
+      const request = { targetID: header.member_id }
+      await send({ port, headers }, '/v3/maintenance/transfer-leadership', request).catch(() => {})
+    }
   }
 }
 

@@ -1,51 +1,42 @@
-/** The calls that the distance benchmark measures, and the round trips that each should take. */
+/** The jobs that the distance benchmark measures. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { RawSocket } from '../../websocket.ts'
-import { type Endpoint, send } from './subjects.ts'
+import { type App, REGIONS } from './apps.ts'
+import type { Operation } from './protocol.ts'
 
-const KEY = btoa('distance')
-const VALUE = btoa('x'.repeat(100))
 /** The number of sequential calls per round. */
-const CALLS = 8
+const CALLS = 3
 /** The duration of a load per round, as a multiple of `--seconds`. */
 const LOAD_SECONDS = 4
-const LOCK_QUEUE_MS = 750
-/** Enough time for all members to go to sleep and for workerd to evict them. */
-export const EVICTION_MS = 14_000
+const HOLDERS = 20
+/** Longer than workerd keeps an idle object in memory. */
+const IDLE_MS = 15_000
+const WATCH_START_MS = 2000
 
-/** The endpoints of the measuring client and of a client in the leader's region. */
-export interface Clients {
-  readonly local: Endpoint
-  readonly atLeader: Endpoint
+/** One round of a job from one region. */
+interface Round {
+  readonly app: App
+  readonly key: string
+  readonly seconds: number
+  /** Runs the job's operation and records its result or error. Never rejects. */
+  readonly call: () => Promise<void>
 }
 
-/**
- * The round trips in milliseconds: `r` from the client's member to the leader, and `q` from the
- * leader to a quorum.
- */
-export interface Network {
-  readonly r: number
-  readonly q: number
-  readonly voters: number
+export interface Job {
+  readonly name: string
+  readonly operation: Operation
+  /** Returns the round's times in milliseconds. */
+  readonly run: (round: Round) => Promise<number[]>
+  /** The quantile to report. Default: the median. */
+  readonly quantile?: number
+  /** Replaces `--rounds`. */
+  readonly rounds?: number
+  /** True if the job uses so much CPU time that the apps must take turns. */
+  readonly isHeavy?: boolean
+  /** True if the job mostly waits, so that its CPU time is not that of its calls. */
+  readonly pauses?: boolean
+  /** True if all regions run the job at once. */
+  readonly isGlobal?: boolean
 }
-
-export interface Workload {
-  readonly call: string
-  readonly load: string
-  /** Runs one round and returns its latencies in milliseconds. */
-  readonly run: (clients: Clients, seconds: number) => Promise<number[]>
-  /** Returns the milliseconds that the call spends between members. */
-  readonly networkMs: (network: Network) => number
-  /** True if etcd has no equivalent. */
-  readonly quorateOnly?: boolean
-}
-
-/** Makes one call and returns its latency in milliseconds. */
-type TimedCall = (clients: Clients) => Promise<number>
-
-export const ALONE = 'alone'
-export const TOGETHER = 'four together'
-export const RATES = [20, 200].map((perSecond) => ({ perSecond, load: `${perSecond}/s` }))
 
 export async function timed(work: () => Promise<unknown>): Promise<number> {
   const startedAt = performance.now()
@@ -53,165 +44,115 @@ export async function timed(work: () => Promise<unknown>): Promise<number> {
   return performance.now() - startedAt
 }
 
-const put: TimedCall = ({ local }) =>
-  timed(() => send(local, '/v3/kv/put', { key: KEY, value: VALUE }))
-const get: TimedCall = ({ local }) => timed(() => send(local, '/v3/kv/range', { key: KEY }))
-const serializableGet: TimedCall = ({ local }) =>
-  timed(() => send(local, '/v3/kv/range', { key: KEY, serializable: true }))
-
-function inSequence(call: TimedCall, count = CALLS): Workload['run'] {
-  return async (clients) => {
-    const latencies: number[] = []
-    while (latencies.length < count) latencies.push(await call(clients))
-    return latencies
-  }
+const inSequence: Job['run'] = async ({ call }) => {
+  const times: number[] = []
+  while (times.length < CALLS) times.push(await timed(call))
+  return times
 }
 
-/** Starts calls at random times (a Poisson process), whether or not earlier calls have returned. */
-function openLoop(call: TimedCall, perSecond: number): Workload['run'] {
-  return async (clients, seconds) => {
-    const calls: Promise<number>[] = []
-    let due = performance.now()
-    while (calls.length < perSecond * seconds * LOAD_SECONDS) {
-      due += (-Math.log(1 - Math.random()) * 1000) / perSecond
-      const waitMs = due - performance.now()
+/** Starts `count` calls at once, and measures the time until all have returned. */
+function together(count: number, divisor = 1): Job['run'] {
+  return async ({ call }) => [
+    (await timed(() => Promise.all(Array.from({ length: count }, call)))) / divisor,
+  ]
+}
+
+/**
+ * Starts calls at random times (a Poisson process), whether or not earlier calls have returned.
+ * Each is timed from when it was due, so a late start counts too.
+ */
+function openLoop(perSecond: number): Job['run'] {
+  return async ({ call, seconds }) => {
+    const times: Promise<number>[] = []
+    for (let next = performance.now(); times.length < perSecond * seconds * LOAD_SECONDS; ) {
+      const due = next
+      const waitMs = Math.ceil(due - performance.now())
       if (waitMs > 0) await sleep(waitMs)
-      const latency = call(clients)
-      // Promise.all reports the failure below. Until then, it must not count as unhandled.
-      latency.catch(() => {})
-      calls.push(latency)
+      times.push(call().then(() => performance.now() - due))
+      next += (-Math.log(1 - Math.random()) * 1000) / perSecond
     }
-    return Promise.all(calls)
+    return Promise.all(times)
   }
 }
 
-/** With five voters, the leader and the receiving follower are not a quorum, which adds Q. */
-function roundTrip({ r, q, voters }: Network): number {
-  if (r === 0) return q
-  return voters > 3 ? r + q : r
+const alone = (name: string, operation: Operation): Job => ({ name, operation, run: inSequence })
+
+export const PUT = alone('Put', 'put')
+export const PUT_BY_HTTP = alone('Put by HTTP', 'putByHttp')
+export const GET = alone('Get', 'get')
+export const SERIALIZABLE_GET = alone('Serializable get', 'serializableGet')
+export const STM_ONE = alone('`stm` with one key', 'updateOne')
+export const STM_TWO = alone('`stm` with two keys', 'updateTwo')
+
+export const LOCK: Job = {
+  name: 'Contended lock, per holder',
+  operation: 'lock',
+  run: together(HOLDERS, HOLDERS),
+  rounds: 1,
 }
 
-/** With three voters, a follower learns of a commit before the leader does. */
-function eventDelay({ r, q, voters }: Network): number {
-  if (r === 0) return q
-  return voters > 3 ? q + r / 2 : r / 2
+/** Checks mutual exclusion. Its times are not reported. */
+export const EXCLUSION: Job = {
+  name: 'Update under a lock',
+  operation: 'updateUnderLock',
+  run: together(3),
+  rounds: 1,
+  isGlobal: true,
 }
 
-/** The election confirms the leader's own reads, and a follower sends its call with its vote. */
-function wakeDelay({ r, q }: Network, isWrite: boolean): number {
-  if (r > 0) return r + Math.max(r, q)
-  return isWrite ? 2 * q : q
+export const INCREMENT_BURST: Job = {
+  name: '100 increments at once',
+  operation: 'increment',
+  run: together(100),
+  isHeavy: true,
 }
 
-const QUORUM_CALLS = [
-  ['put', put],
-  ['linearizable get', get],
-] as const
+export const INCREMENT_RATE: Job = {
+  name: '100 increments a second, p90',
+  operation: 'increment',
+  run: openLoop(100 / REGIONS.length),
+  quantile: 0.9,
+  isHeavy: true,
+  isGlobal: true,
+}
 
-/** Workloads with one call at a time. */
-export const SEQUENTIAL: readonly Workload[] = [
-  ...QUORUM_CALLS.map(([call, timedCall]) => ({
-    call,
-    load: ALONE,
-    run: inSequence(timedCall),
-    networkMs: roundTrip,
-  })),
-  {
-    call: 'read-your-writes get',
-    load: ALONE,
-    run: inSequence(readOwnWrite),
-    networkMs: () => 0,
-    quorateOnly: true,
+/** Measures the time from a put in the leader's region to its event. */
+export const WATCH: Job = {
+  name: 'Watch event',
+  operation: 'watch',
+  pauses: true,
+  async run({ app, key, call }) {
+    const event = call()
+    await sleep(WATCH_START_MS)
+    const [ms] = await Promise.all([timed(() => event), app.call(REGIONS[0], 'put', key)])
+    return [ms]
   },
-  { call: 'watch event', load: ALONE, run: inSequence(watchEvent, 4), networkMs: eventDelay },
-  {
-    call: 'lock handoff',
-    load: ALONE,
-    run: inSequence(lockHandoff, 1),
-    networkMs: (network) => eventDelay(network) + roundTrip(network),
-  },
-]
+}
 
-/** Workloads whose calls overlap. */
-export const OVERLAPPING: readonly Workload[] = [
-  ...QUORUM_CALLS.flatMap(([call, timedCall]) => [
-    {
-      call,
-      load: TOGETHER,
-      // The time until all four have returned. There are three edge isolates, so two share one.
-      run: inSequence((c) => timed(() => Promise.all([c, c, c, c].map(timedCall)))),
-      networkMs: roundTrip,
-    },
-    ...RATES.map(({ perSecond, load }) => ({
-      call,
-      load,
-      run: openLoop(timedCall, perSecond),
-      networkMs: roundTrip,
-    })),
-  ]),
-  {
-    call: 'serializable get',
-    load: '200/s',
-    run: openLoop(serializableGet, 200),
-    networkMs: () => 0,
-  },
-]
-
-/** The first call to a cluster whose members have been evicted. */
-export const AFTER_EVICTION: readonly Workload[] = QUORUM_CALLS.map(([call, timedCall]) => ({
-  call,
-  load: 'after eviction',
-  run: inSequence((clients) => sleep(EVICTION_MS).then(() => timedCall(clients)), 1),
-  networkMs: (network) => wakeDelay(network, call === 'put'),
-  quorateOnly: true,
-}))
-
-async function readOwnWrite({ local }: Clients): Promise<number> {
-  const { header } = await send<{ header: { revision: string } }>(local, '/v3/kv/put', {
-    key: KEY,
-    value: VALUE,
+/** Returns the variants of a job that runs alone. */
+function variantsOf(job: Job) {
+  const variant = (suffix: string, run: Job['run']) => ({ ...job, name: job.name + suffix, run })
+  const atRate = (perSecond: number): Job => ({
+    ...variant(`, ${perSecond} a second, p90`, openLoop(perSecond)),
+    quantile: 0.9,
+    isHeavy: true,
   })
-  const headers = { ...local.headers, 'Quorate-Min-Revision': header.revision }
-  return timed(() => send({ ...local, headers }, '/v3/kv/range', { key: KEY }))
-}
-
-/** Measures the time from a put in the leader's region to its event at the local client. */
-async function watchEvent({ local, atLeader }: Clients): Promise<number> {
-  const key = btoa('distance/watched')
-  const created = Promise.withResolvers<void>()
-  const received = Promise.withResolvers<number>()
-  const socket: RawSocket = new RawSocket(
-    local.port,
-    '/v3/watch',
-    {
-      open: () => socket.send(JSON.stringify({ create_request: { key } })),
-      message: (text) =>
-        text.includes('"created":true') ? created.resolve() : received.resolve(performance.now()),
-      close: () => created.reject(new Error('the watch closed unexpectedly')),
-    },
-    local.headers,
-  )
-  try {
-    await created.promise
-    const startedAt = performance.now()
-    await send(atLeader, '/v3/kv/put', { key, value: VALUE })
-    return (await received.promise) + (local.oneWayMs ?? 0) - startedAt
-  } finally {
-    socket.close()
+  const after = (what: string, pause: (app: App) => Promise<unknown>): Job => ({
+    ...variant(` after ${what}`, async ({ app, call }) => {
+      await pause(app)
+      return [await timed(call)]
+    }),
+    pauses: true,
+  })
+  return {
+    alone: job,
+    four: variant(', four at once', together(4)),
+    slow: { ...atRate(20), isHeavy: false },
+    fast: atRate(200),
+    idle: after(`${IDLE_MS / 1000} idle seconds`, () => sleep(IDLE_MS)),
+    evicted: { ...after('an eviction', (app) => sleep(IDLE_MS).then(app.evict)), rounds: 1 },
   }
 }
 
-/** Measures the time from an unlock in the leader's region until the local client has the lock. */
-async function lockHandoff({ local, atLeader }: Clients): Promise<number> {
-  const grant = async (at: Endpoint) =>
-    (await send<{ ID: string }>(at, '/v3/lease/grant', { TTL: 60 })).ID
-  const lock = (at: Endpoint, lease: string) =>
-    send<{ key: string }>(at, '/v3/lock/lock', { name: btoa('distance-lock'), lease })
-  const [first, second] = await Promise.all([grant(atLeader), grant(local)])
-  const { key } = await lock(atLeader, first)
-  const next = lock(local, second)
-  await sleep(LOCK_QUEUE_MS)
-  const [ms] = await Promise.all([timed(() => next), send(atLeader, '/v3/lock/unlock', { key })])
-  await Promise.all([first, second].map((ID) => send(atLeader, '/v3/lease/revoke', { ID })))
-  return ms
-}
+export const PUTS = variantsOf(PUT)
+export const GETS = variantsOf(GET)
