@@ -533,6 +533,28 @@ describe('an interrupted or invalid snapshot', () => {
     )
   })
 
+  it('undoes the grants of a half-applied entry, which then grants the same leases', () => {
+    const counter = { kind: 'increment', by: 1n, ttl: 60 } as const
+    const ops = [1, 2].map((byte) => ({ ...counter, key: Uint8Array.of(byte) }))
+    const request = { ...txn([], ops), grants: { firstId: 6n as LeaseId, time: 0 } }
+    const entries = numbered([put('a', '1'), request])
+    const [sender, receiver] = [new TestDb(), new TestDb()]
+    sender.applyAll(entries, 1)
+    receiver.applyAll(entries.slice(0, 1), 1)
+    const { store, sql } = receiver
+    while (store.pendingJob === null)
+      sql.transaction(() => {
+        const batch = store.beginBatch()
+        batch.write(sender.store.appliedIndex, null, request, 1)
+        batch.finish()
+      })
+    const from = { revision: store.revision, index: store.appliedIndex }
+    sql.transaction(() => store.beginImport(ID, sender.store.beginExport(from, NOW + 1).header))
+    while (!sql.transaction(() => store.abortImport(1)));
+    receiver.applyAll(entries.slice(1), 1)
+    expect(observableState(receiver, 2)).toEqual(observableState(sender, 2))
+  })
+
   it('is replaced by a snapshot from another sender', () => {
     const entries = numbered([
       grant(7n),

@@ -10,9 +10,11 @@ import {
   attach,
   detach,
   dropStagedLeases,
+  findLease,
   installStagedLeases,
   leaseIdFromBytes,
   listUnstaged,
+  removeLease,
   stageLease,
 } from '../../lease/index.ts'
 import type { SqlValue } from '../../ports.ts'
@@ -257,7 +259,7 @@ function undo(store: StoreState, state: ImportRow, rowBudget: number): boolean {
     if (newest.key.rev === fromRevision && newest.idx <= fromIndex) return true
     const row = rowAt(sql, newest.key)
     const records = row.versions === null ? [] : decodeRecords(blob(row.versions))
-    for (const record of records.reverse()) undoVersion(store, record)
+    for (const record of records.reverse()) undoVersion(store, record, fromIndex)
     removeRow(sql, newest.key)
     rows -= 1 + 2 * records.length
   }
@@ -265,7 +267,7 @@ function undo(store: StoreState, state: ImportRow, rowBudget: number): boolean {
 }
 
 /** Rolls back a version, so that its predecessor is the key's newest version again. */
-function undoVersion(store: StoreState, record: StoredVersion): void {
+function undoVersion(store: StoreState, record: StoredVersion, fromIndex: number): void {
   const { sql, versions } = store
   const { key, lease } = recordToVersion(record)
   versions.invalidateKey(key)
@@ -279,8 +281,10 @@ function undoVersion(store: StoreState, record: StoredVersion): void {
     writeNewest(sql, [{ ...version, size: version.value.length, older }])
     if (version.lease !== NO_LEASE) attach(sql, version.lease, key)
   }
-  if (lease !== NO_LEASE && lease !== (before === null ? NO_LEASE : recordToVersion(before).lease))
-    detach(sql, lease, key)
+  if (lease === NO_LEASE || (before !== null && lease === recordToVersion(before).lease)) return
+  detach(sql, lease, key)
+  // An unfinished increment has granted this lease. If it runs again, it must find the ID unused.
+  if ((findLease(sql, lease)?.index ?? 0) > fromIndex) removeLease(sql, lease)
 }
 
 interface Wipe {
