@@ -71,12 +71,12 @@ export function limitsOf(l: Limits): Readonly<Record<string, number>> {
   }
 }
 
-const { onSuccess } = KeepWarm.prototype
+const { onResponse } = KeepWarm.prototype
 
 /** Sets the limits for all members. Call before each run. */
 export function applyLimits(l: Limits): void {
   set(limits, limitsOf(l))
-  KeepWarm.prototype.onSuccess = l.countsStoreCalls ? onSuccess : () => {}
+  KeepWarm.prototype.onResponse = l.countsStoreCalls ? onResponse : () => {}
   set(storeLimits, {
     HISTORY_ROW_BYTES: l.historyRowBytes,
     INLINE_VALUE_BYTES: l.inlineValueBytes,

@@ -115,7 +115,7 @@ export class CallDispatcher {
     const reply: Reply = (original) => {
       const response = withoutStaleDenial(this.#engine, call, original)
       this.#meter.onResponse(call, response)
-      if (!response.code) this.#engine.keepWarm.onSuccess(call)
+      this.#engine.keepWarm.onResponse(call, response)
       const audited = call.audited
         ? { ...response, user: user || access.userNameOrEmpty(call) }
         : response

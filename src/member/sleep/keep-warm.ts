@@ -8,10 +8,10 @@ import { isStoreUse } from '../../etcd/store-use.ts'
 import { KEEP_WARM_INTERVAL_MS, KEEP_WARM_MS, KEEP_WARM_NOTICE_MS } from '../../limits.ts'
 import type { Clock } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
-import { toNumber } from '../../proto/int64.ts'
 import type { ConfState } from '../../raft/index.ts'
 import type { MemberId } from '../../types.ts'
 import type { Deadlines } from '../turn/deadlines.ts'
+import type { CallResponse } from '../turn/reply.ts'
 
 /** Calls that follow a store call this closely are not examined, which saves CPU time. */
 const RESOLUTION_MS = 1000
@@ -19,7 +19,7 @@ const RESOLUTION_MS = 1000
 const PEER_READERS_MS = 2.5 * KEEP_WARM_INTERVAL_MS
 
 /** What members tell each other in every batch and its response. */
-type WarmFields = Pick<quorate.member.IPeerBatch, 'usedAt' | 'hasReaders'>
+type WarmFields = Pick<quorate.member.IPeerBatch, 'warmMs' | 'hasReaders'>
 
 /** The parts of the member that keeping warm depends on. */
 export interface KeepWarmHost {
@@ -46,8 +46,8 @@ export class KeepWarm {
   #readersUntil = 0
   /** When the cluster stops staying warm for store calls. */
   #storeUntil = 0
-  /** The time of the latest known store call, on the clock of the member that served it. */
-  #usedAt = 0
+  /** The same, counting only the calls that this member has served. */
+  #ownStoreUntil = 0
   /** When this member last passed a store call of its own on to the leader. */
   #noticeAt = Number.NEGATIVE_INFINITY
   /** When each peer last reported that it keeps itself warm for its readers. */
@@ -61,10 +61,16 @@ export class KeepWarm {
     host.deadlines.register('keepWarm', (now) => this.#onAlarm(now))
   }
 
+  /**
+   * A member reports only its own calls, so members cannot keep each other warm. It reports a
+   * duration, so their clocks need not agree.
+   */
   get fields(): WarmFields {
     const now = this.#clock.now()
-    if (now >= this.#storeUntil) return {}
-    return { usedAt: this.#usedAt, hasReaders: this.#isRunning && now < this.#readersUntil }
+    const fields: WarmFields = {}
+    if (now < this.#ownStoreUntil) fields.warmMs = Math.min(this.#ownStoreUntil - now, KEEP_WARM_MS)
+    if (this.#isRunning && now < this.#readersUntil) fields.hasReaders = true
+    return fields
   }
 
   /** Called for each refresh that a reader was permitted to make, unless it is a hedge. */
@@ -73,22 +79,23 @@ export class KeepWarm {
     this.#start()
   }
 
-  /** Called for each call that has succeeded. */
-  onSuccess(call: quorate.member.ICall): void {
-    if (this.#selected === undefined) return
+  /** Failed calls do not count. A counter at its bound is a normal result, like a false compare. */
+  onResponse(call: quorate.member.ICall, { code, reason }: CallResponse): void {
+    if (this.#selected === undefined || (code && reason !== 'counterOutOfBounds')) return
     const now = this.#clock.now()
-    if (now + KEEP_WARM_MS < this.#storeUntil + RESOLUTION_MS || !isStoreUse(call)) return
+    if (now + KEEP_WARM_MS < this.#ownStoreUntil + RESOLUTION_MS || !isStoreUse(call)) return
     const { asleep, likelyLeader, freshness } = this.#host
-    this.#recordUse(now)
+    this.#ownStoreUntil = now + KEEP_WARM_MS
+    this.#extend(this.#ownStoreUntil)
     if (asleep && now - this.#noticeAt < KEEP_WARM_NOTICE_MS) return
     this.#noticeAt = now
     // A sleeping member sends no heartbeats or responses that would carry the news.
     if (asleep && !this.#isLeader) freshness.ping(likelyLeader, () => {})
   }
 
-  /** Handles a peer's `fields`. A call counts once, so members cannot keep each other warm. */
-  onPeer(from: MemberId, { usedAt, hasReaders }: WarmFields): void {
-    if (toNumber(usedAt) > this.#usedAt) this.#recordUse(toNumber(usedAt))
+  /** Handles a peer's `fields`. */
+  onPeer(from: MemberId, { warmMs, hasReaders }: WarmFields): void {
+    if (warmMs) this.#extend(this.#clock.now() + warmMs)
     if (hasReaders) this.#peerReadersAt.set(from, this.#clock.now())
     else this.#peerReadersAt.delete(from)
   }
@@ -98,9 +105,8 @@ export class KeepWarm {
     if (!this.#isRunning) this.#schedule(true)
   }
 
-  #recordUse(at: number): void {
-    this.#usedAt = Math.max(this.#usedAt, at)
-    this.#storeUntil = Math.min(at, this.#clock.now()) + KEEP_WARM_MS
+  #extend(until: number): void {
+    this.#storeUntil = Math.max(this.#storeUntil, until)
     if (this.#host.asleep && this.#isLeader) this.#start()
   }
 

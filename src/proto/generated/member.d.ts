@@ -4232,8 +4232,8 @@ export namespace quorate {
             /** PeerBatch maxFormat. */
             maxFormat: number;
 
-            /** PeerBatch usedAt. */
-            usedAt: (number|Long);
+            /** PeerBatch warmMs. */
+            warmMs: number;
 
             /** PeerBatch hasReaders. */
             hasReaders: boolean;
@@ -4322,8 +4322,8 @@ export namespace quorate {
                 /** PeerBatch maxFormat */
                 maxFormat?: (number|null);
 
-                /** PeerBatch usedAt */
-                usedAt?: (number|Long|null);
+                /** PeerBatch warmMs */
+                warmMs?: (number|null);
 
                 /** PeerBatch hasReaders */
                 hasReaders?: (boolean|null);
@@ -4356,7 +4356,7 @@ export namespace quorate {
               colo?: string|null;
               removal?: quorate.member.Removal.$Shape|null;
               maxFormat?: number|null;
-              usedAt?: number|Long|null;
+              warmMs?: number|null;
               hasReaders?: boolean|null;
               $unknowns?: Uint8Array[];
             } & (
@@ -6162,8 +6162,8 @@ export namespace quorate {
             /** PeerResponse maxFormat. */
             maxFormat: number;
 
-            /** PeerResponse usedAt. */
-            usedAt: (number|Long);
+            /** PeerResponse warmMs. */
+            warmMs: number;
 
             /** PeerResponse hasReaders. */
             hasReaders: boolean;
@@ -6249,8 +6249,8 @@ export namespace quorate {
                 /** PeerResponse maxFormat */
                 maxFormat?: (number|null);
 
-                /** PeerResponse usedAt */
-                usedAt?: (number|Long|null);
+                /** PeerResponse warmMs */
+                warmMs?: (number|null);
 
                 /** PeerResponse hasReaders */
                 hasReaders?: (boolean|null);

@@ -10721,7 +10721,7 @@ export const quorate = $root.quorate = (() => {
              * @property {string|null} [colo] PeerBatch colo
              * @property {quorate.member.Removal.$Properties|null} [removal] PeerBatch removal
              * @property {number|null} [maxFormat] PeerBatch maxFormat
-             * @property {number|Long|null} [usedAt] PeerBatch usedAt
+             * @property {number|null} [warmMs] PeerBatch warmMs
              * @property {boolean|null} [hasReaders] PeerBatch hasReaders
              * @property {"introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe"|"logEnd"} [request] PeerBatch request
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
@@ -10757,7 +10757,7 @@ export const quorate = $root.quorate = (() => {
              *   colo?: string|null;
              *   removal?: quorate.member.Removal.$Shape|null;
              *   maxFormat?: number|null;
-             *   usedAt?: number|Long|null;
+             *   warmMs?: number|null;
              *   hasReaders?: boolean|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
@@ -10934,12 +10934,12 @@ export const quorate = $root.quorate = (() => {
             PeerBatch.prototype.maxFormat = 0;
 
             /**
-             * PeerBatch usedAt.
-             * @member {number|Long} usedAt
+             * PeerBatch warmMs.
+             * @member {number} warmMs
              * @memberof quorate.member.PeerBatch
              * @instance
              */
-            PeerBatch.prototype.usedAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            PeerBatch.prototype.warmMs = 0;
 
             /**
              * PeerBatch hasReaders.
@@ -11006,8 +11006,8 @@ export const quorate = $root.quorate = (() => {
                     $root.quorate.member.Sleep.encode(message.sleep, writer.uint32(/* id 12, wireType 2 =*/98).fork(), _depth + 1).ldelim();
                 if (message.noState != null && $Object.hasOwnProperty.call(message, "noState") && message.noState !== false)
                     writer.uint32(/* id 13, wireType 0 =*/104).bool(message.noState);
-                if (message.usedAt != null && $Object.hasOwnProperty.call(message, "usedAt") && (typeof message.usedAt === "object" ? message.usedAt.low || message.usedAt.high : message.usedAt !== 0))
-                    writer.uint32(/* id 14, wireType 0 =*/112).uint64(message.usedAt);
+                if (message.warmMs != null && $Object.hasOwnProperty.call(message, "warmMs") && message.warmMs !== 0)
+                    writer.uint32(/* id 14, wireType 0 =*/112).uint32(message.warmMs);
                 if (message.hasReaders != null && $Object.hasOwnProperty.call(message, "hasReaders") && message.hasReaders !== false)
                     writer.uint32(/* id 15, wireType 0 =*/120).bool(message.hasReaders);
                 if (message.removal != null && $Object.hasOwnProperty.call(message, "removal"))
@@ -11219,10 +11219,10 @@ export const quorate = $root.quorate = (() => {
                     case 14: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                                message.usedAt = value;
+                            if (value = reader.uint32())
+                                message.warmMs = value;
                             else
-                                delete message.usedAt;
+                                delete message.warmMs;
                             continue;
                         }
                     case 15: {
@@ -15870,7 +15870,7 @@ export const quorate = $root.quorate = (() => {
              * @property {quorate.member.HashResponse.$Properties|null} [hash] PeerResponse hash
              * @property {quorate.member.LogEnd.$Properties|null} [logEnd] PeerResponse logEnd
              * @property {number|null} [maxFormat] PeerResponse maxFormat
-             * @property {number|Long|null} [usedAt] PeerResponse usedAt
+             * @property {number|null} [warmMs] PeerResponse warmMs
              * @property {boolean|null} [hasReaders] PeerResponse hasReaders
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -16057,12 +16057,12 @@ export const quorate = $root.quorate = (() => {
             PeerResponse.prototype.maxFormat = 0;
 
             /**
-             * PeerResponse usedAt.
-             * @member {number|Long} usedAt
+             * PeerResponse warmMs.
+             * @member {number} warmMs
              * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerResponse.prototype.usedAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            PeerResponse.prototype.warmMs = 0;
 
             /**
              * PeerResponse hasReaders.
@@ -16120,8 +16120,8 @@ export const quorate = $root.quorate = (() => {
                     $root.quorate.member.LeaseMessage.encode(message.lease, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                 if (message.noState != null && $Object.hasOwnProperty.call(message, "noState") && message.noState !== false)
                     writer.uint32(/* id 13, wireType 0 =*/104).bool(message.noState);
-                if (message.usedAt != null && $Object.hasOwnProperty.call(message, "usedAt") && (typeof message.usedAt === "object" ? message.usedAt.low || message.usedAt.high : message.usedAt !== 0))
-                    writer.uint32(/* id 14, wireType 0 =*/112).uint64(message.usedAt);
+                if (message.warmMs != null && $Object.hasOwnProperty.call(message, "warmMs") && message.warmMs !== 0)
+                    writer.uint32(/* id 14, wireType 0 =*/112).uint32(message.warmMs);
                 if (message.hasReaders != null && $Object.hasOwnProperty.call(message, "hasReaders") && message.hasReaders !== false)
                     writer.uint32(/* id 15, wireType 0 =*/120).bool(message.hasReaders);
                 if (message.incarnation != null && $Object.hasOwnProperty.call(message, "incarnation") && (typeof message.incarnation === "object" ? message.incarnation.low || message.incarnation.high : message.incarnation !== 0))
@@ -16337,10 +16337,10 @@ export const quorate = $root.quorate = (() => {
                     case 14: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                                message.usedAt = value;
+                            if (value = reader.uint32())
+                                message.warmMs = value;
                             else
-                                delete message.usedAt;
+                                delete message.warmMs;
                             continue;
                         }
                     case 15: {

@@ -1,6 +1,7 @@
 /** Members stay in memory for readers and store calls, while Raft sleeps. */
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { parseWarmClusters } from '../../../src/cluster/warm-clusters.ts'
+import { encode } from '../../../src/etcd/codec.ts'
 import { KEEP_WARM_INTERVAL_MS, KEEP_WARM_MS } from '../../../src/limits.ts'
 import { logIndex } from '../../../src/types.ts'
 import { Cluster } from '../../harness/cluster.ts'
@@ -197,6 +198,26 @@ describe('store calls', () => {
     expect(tenIntervals(cluster)).toEqual(WARM)
     expect(tenIntervals(cluster)).toEqual(NOTHING)
     expect(usage(cluster, 24 * KEEP_WARM_MS)).toEqual(NOTHING)
+  })
+
+  test('an increment keeps the voters warm even if its counter is at its bound', () => {
+    const cluster = createCluster()
+    const success = [{ quorateIncrement: { key: bytes('stock'), by: -1, min: 0 } }]
+    const body = encode('TxnRequest', { success })
+    const request = { ...call(Method.TXN, etcd.TxnRequest, {}), body }
+    expect(cluster.m2.tryCall(request)).toMatchObject({ reason: 'counterOutOfBounds' })
+    expect(tenIntervals(cluster)).toEqual(WARM)
+  })
+
+  test.each([24, -24])('each counts for an hour, even if a clock is off by %i hours', (hours) => {
+    const cluster = createCluster()
+    cluster.m2.node.jump(hours * 3_600_000)
+    for (const member of [cluster.m2, cluster.m3]) {
+      member.put('k1')
+      expect(tenIntervals(cluster)).toEqual(WARM)
+      cluster.run(KEEP_WARM_MS)
+      expect(tenIntervals(cluster)).toEqual(NOTHING)
+    }
   })
 
   test('a sleeping follower reports many gets with one request', () => {
