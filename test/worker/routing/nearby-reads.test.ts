@@ -1,6 +1,10 @@
 /** The round trips of `stm` and of locks, and what they do if the nearest member lags. */
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { connect, type TransactionContext } from '../../../packages/client/src/index.ts'
+import {
+  connect,
+  QuorateError,
+  type TransactionContext,
+} from '../../../packages/client/src/index.ts'
 import { BlockedWebSocket, delay, silence } from '../../../packages/client/test/scripted.ts'
 import { Errors } from '../../../src/errors/index.ts'
 import { decode } from '../../../src/etcd/codec.ts'
@@ -82,6 +86,7 @@ describe('stm', () => {
   test.each([
     ['returns', () => {}],
     ['throws', () => Promise.reject(new Error('sold out'))],
+    ['throws a retryable error', () => Promise.reject(new QuorateError('UNAVAILABLE', 'closed'))],
     ['writes', (tx: TransactionContext) => tx.put('b', '')],
   ])('runs a function again that %s because of old data', async (name, onOld) => {
     const { q, takeCalls } = setUpLagging()
@@ -106,6 +111,21 @@ describe('stm', () => {
     const { d, q } = setUp()
     d.intercept = (call, route) => (call.method === Method.TXN ? silence() : route())
     await expect(q.stm(read)).rejects.toMatchObject({ retryable: true, outcome: 'not done' })
+  })
+
+  test('does not add a validation to a read that has timed out', async () => {
+    const { d, q, takeCalls } = setUp()
+    d.intercept = (_, route) => (d.calls.length > 1 ? silence() : route())
+    await expect(q.stm(join)).rejects.toMatchObject({ retryable: true })
+    expect(takeCalls().at(-1)).toBe('quorum at 2')
+  })
+
+  test('does not fail other reads with the rejection of the first', async () => {
+    const { q, takeCalls } = setUp()
+    const tryRead = (tx: TransactionContext, key: string) => read(tx, key).catch(() => 'failed')
+    const values = await q.stm((tx) => Promise.all(['', 'a', 'b'].map((key) => tryRead(tx, key))))
+    expect(values).toEqual(['failed', 'old', undefined])
+    expect(takeCalls().slice(-3)).toEqual(['nearby 0+', 'nearby 2+ at 2', 'quorum'])
   })
 
   test('validates a key that a lagging replica lacks', async () => {

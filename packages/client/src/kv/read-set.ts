@@ -33,10 +33,12 @@ export class ReadSet {
   readonly keys = new Map<string, KeyState>()
   /** Whether a compaction or a restore has removed the snapshot, which voids the attempt. */
   isLost = false
+  /** Whether a read has thrown an error. */
+  hasFailed = false
   readonly #caller: Caller
   readonly #options: CallOptions
   readonly #progress: Progress
-  /** The first read, which chooses the snapshot. */
+  /** The read that chooses the snapshot. If it fails, the next read takes its place. */
   #first: Promise<RangeResponse> | undefined
 
   constructor(caller: Caller, options: CallOptions, previous?: ReadSet) {
@@ -50,9 +52,14 @@ export class ReadSet {
 
   async get(key: Uint8Array): Promise<KeyState> {
     const name = key.join()
-    const state = this.keys.get(name) ?? { key, kv: (await this.#read(key)).kvs[0] }
-    this.keys.set(name, state)
-    return state
+    try {
+      const state = this.keys.get(name) ?? { key, kv: (await this.#read(key)).kvs[0] }
+      this.keys.set(name, state)
+      return state
+    } catch (thrown) {
+      this.hasFailed = true
+      throw thrown
+    }
   }
 
   /**
@@ -92,10 +99,18 @@ export class ReadSet {
 
   async #read(key: Uint8Array): Promise<RangeResponse> {
     if (this.#first === undefined) {
-      this.#first = this.#range(key, undefined)
+      this.#first = this.#range(key, undefined).catch((thrown) => {
+        this.#first = undefined
+        throw thrown
+      })
       return this.#first
     }
-    const snapshot = pointOf(await this.#first)
+    const snapshot = await this.#first.then(pointOf, (thrown) => {
+      // These errors concern one key. Any other would recur for every waiting read.
+      const { code, reason } = toError(thrown)
+      if (code !== 'PERMISSION_DENIED' && reason !== 'emptyKey') throw thrown
+    })
+    if (!snapshot) return this.#read(key)
     try {
       const response = await this.#range(key, snapshot)
       this.isLost ||= pointOf(response).cluster !== snapshot.cluster

@@ -133,12 +133,15 @@ export async function stm<T>(
   for (let conflicts = 0; ; conflicts++) {
     reads = new ReadSet(caller, options, reads)
     const tx = new TransactionContext(caller, space, options, reads)
+    let isCommitting = false
     try {
       const result = await work(tx)
+      isCommitting = true
       if (await tx.commit()) return result
     } catch (thrown) {
+      if ((isCommitting || reads.hasFailed) && isOutage(thrown)) throw thrown
       // Old data can make the function throw, or write something that the cluster rejects.
-      if (isOutage(thrown) || (await reads.validate())) throw thrown
+      if (await reads.validate()) throw thrown
     }
     if (age() >= (options.timeout ?? caller.timeout))
       throw new QuorateError('ABORTED', 'stm: too many conflicts', { retryable: true })
