@@ -3,8 +3,10 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import * as connections from '../src/connect.ts'
 import { faultToleranceFindings } from '../src/doctor/finding.ts'
 import { projectFindings } from '../src/doctor/project.ts'
+import type { Globals } from '../src/globals.ts'
 
 const SIGNAL = 'compatibility_flags = ["enable_request_signal"]\n'
 const MEMBERS = '[[durable_objects.bindings]]\nname = "MEMBERS"\nclass_name = "QuorateMember"\n'
@@ -134,6 +136,24 @@ test('checks only the selected environment', async () => {
   expect(await check()).toMatchObject([
     { state: 'failed', advice: expect.stringContaining('Run: quorate init') },
   ])
+})
+
+test.each([
+  ['', 'wnam,weur,apac', expect.stringContaining('set QUORATE_REGIONS to "wnam,weur,apac"')],
+  ['QUORATE_REGIONS = "wnam,weur,apac"', 'wnam,weur,apac', undefined],
+  ['', 'weur,enam,apac', undefined],
+])('compares the variables %j with members in %s', async (vars, regions, advice) => {
+  const dir = tempDir()
+  writeFileSync(join(dir, 'wrangler.toml'), `${SIGNAL}${MEMBERS}${MIGRATION}[vars]\n${vars}`)
+  const members = regions
+    .split(',')
+    .map((region, i) => ({ name: `m${i + 1}`, peerURLs: [`http://m${i + 1}.${region}:2380`] }))
+  const client = { call: async () => ({ members: members.toReversed() }) }
+  const spy = vi.spyOn(connections, 'clientTo').mockResolvedValue(client as never)
+  onTestFinished(() => spy.mockRestore())
+  const globals: Partial<Globals> = { endpoints: ['https://q.example.com'] }
+  const findings = await projectFindings(dir, { globals: globals as Globals, needsUser: true })
+  expect(findings.map((finding) => finding.advice)).toEqual([advice])
 })
 
 test('reports a data directory that other users can read', async () => {

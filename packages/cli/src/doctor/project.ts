@@ -36,6 +36,7 @@ import { defaultDataDir } from '../project/local.ts'
 import { describeUninherited } from '../project/uninherited.ts'
 import { bindingFindings, bindingsIn, type Deployment, userFindings } from './bindings.ts'
 import { type Finding, failure, faultToleranceFindings, passed, warning } from './finding.ts'
+import { defaultRegionFindings } from './regions.ts'
 
 /**
  * From this compatibility date, pending I/O keeps a Durable Object in memory. See wrangler.toml.
@@ -179,7 +180,9 @@ async function environmentFindings(
         'Use 2024-04-03 or later, or add "rpc" to compatibility_flags.',
       ),
     )
-  return hasMembers(data) ? [...findings, ...memberFindings(data)] : findings
+  if (!hasMembers(data)) return findings
+  const regionFindings = await defaultRegionFindings(placementEnv(data.vars), deployment)
+  return [...findings, ...memberFindings(data), ...regionFindings]
 }
 
 function varsOf(data: Config['data']): Readonly<Record<string, unknown>> {
