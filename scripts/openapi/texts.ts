@@ -61,7 +61,7 @@ export const FIELDS: Readonly<Record<string, string>> = {
   quorate_passive: 'Quorate only. The call does not keep members warm.',
   quorate_message:
     'Quorate only. Stored with the revision. At most 1,024 bytes, and only at a transaction’s top level.',
-  'IncrementRequest.by': 'The amount to add. The default is 0.',
+  'IncrementRequest.by': 'The amount to add. The default is 1.',
   'IncrementRequest.min': 'A negative `by` fails if the result is lower.',
   'IncrementRequest.max': 'A positive `by` fails if the result is higher.',
   'IncrementRequest.ttl': 'If this call creates the key, it expires after this many seconds.',

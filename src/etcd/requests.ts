@@ -241,7 +241,7 @@ function readRequestOp(r: WireReader, end: number, depth: number): RequestOp {
   // one must win in any order, or members would apply the same entry differently.
   if (increment === null || op.kind !== 'empty') return op
   const request = decode('IncrementRequest', increment)
-  return { kind: 'increment', ...request, ttl: clamp(request.ttl) }
+  return { kind: 'increment', ...request, by: request.by ?? 1n, ttl: clamp(request.ttl) }
 }
 
 function readTxn(r: WireReader, end: number, depth: number): TxnRequest {

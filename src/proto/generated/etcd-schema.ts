@@ -82,7 +82,7 @@ export interface Messages {
   }
   IncrementRequest: {
     readonly key: Uint8Array
-    readonly by: bigint
+    readonly by?: bigint
     readonly min?: bigint
     readonly max?: bigint
     readonly ttl: bigint
@@ -815,7 +815,7 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
   ],
   IncrementRequest: [
     { name: 'key', number: 1, type: 'bytes' },
-    { name: 'by', number: 2, type: 'int64' },
+    { name: 'by', number: 2, type: 'int64', oneof: '_by' },
     { name: 'min', number: 3, type: 'int64', oneof: '_min' },
     { name: 'max', number: 4, type: 'int64', oneof: '_max' },
     { name: 'ttl', number: 5, type: 'int64' },

@@ -41,6 +41,7 @@ test('stores and returns the sum, also if it only moves toward the bounds', asyn
     [{ by: -5, min: 0 }, '0'],
     [{ by: MIN }, MIN],
     [{ by: MAX }, '-1'],
+    [{ by: undefined }, '0'],
   ] as const)
     expect([await increment(d, fields), d.cluster.m1.get('n')]).toEqual([sum, sum])
 })

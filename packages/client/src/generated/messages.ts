@@ -211,14 +211,14 @@ export const DeleteRangeResponse: Message<DeleteRangeResponse> = {
 
 export interface IncrementRequest {
   readonly key: Uint8Array
-  readonly by: bigint
+  readonly by?: bigint
   readonly min?: bigint
   readonly max?: bigint
   readonly ttl: bigint
 }
 export const IncrementRequest: Message<IncrementRequest> = {
   key: [1, 'bytes'],
-  by: [2, 'int64'],
+  by: [2, 'int64', 'union'],
   min: [3, 'int64', 'union'],
   max: [4, 'int64', 'union'],
   ttl: [5, 'int64'],
