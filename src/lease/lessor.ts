@@ -170,6 +170,11 @@ export class Lessor {
     return this.#tracked.get(id)?.state === 'expiring'
   }
 
+  /** Reads the next row's due time again, because that row's lease may have been revoked. */
+  reloadNextDue(): void {
+    if (this.#nextRowDue !== null) this.#nextRowDue = this.#rows.firstDue(this.#cursor)
+  }
+
   /** Loads up to `limit` rows that have come due. Returns true if more remain. */
   loadDue(now: number, limit: number): boolean {
     if (this.#nextRowDue === null || this.#nextRowDue > now) return false

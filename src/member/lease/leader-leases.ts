@@ -53,7 +53,7 @@ export class LeaderLeases implements LeaseRole {
   #announcedDue: number | null = null
   readonly #unannounced = new Set<MemberId>()
   /** True if leases were revoked in this turn, which frees capacity to expire more. */
-  #hasCapacity = false
+  #hasRevoked = false
 
   /** Starts a term. `max` is the maximum number of leases in memory. */
   constructor(parts: LeaseParts, term: Term, max: number) {
@@ -162,7 +162,7 @@ export class LeaderLeases implements LeaseRole {
   // ---- per-turn processing ----
 
   expireDue(): void {
-    if (this.#hasCapacity) this.#expire()
+    if (this.#hasRevoked) this.#expire()
   }
 
   sendRequests(): void {
@@ -197,6 +197,7 @@ export class LeaderLeases implements LeaseRole {
     // The lease clock is stopped during sleep, so leave the alarm as it is.
     if (host.asleep) return
     this.#sweep()
+    if (this.#hasRevoked) this.#lessor.reloadNextDue()
     const next = this.nextDue()
     // While the member is awake, overdue leases are expired on each tick. The alarm is only needed
     // when ticks have stopped.
@@ -224,7 +225,7 @@ export class LeaderLeases implements LeaseRole {
     this.#revokes.delete(request)
     this.#lessor.onRevoked(id)
     this.#expiringFixed.delete(id)
-    this.#hasCapacity = true
+    this.#hasRevoked = true
     this.#respondToAwaiting(id)
   }
 
@@ -263,7 +264,7 @@ export class LeaderLeases implements LeaseRole {
   }
 
   #expire(): void {
-    this.#hasCapacity = false
+    this.#hasRevoked = false
     if (this.#corrupt) return
     const now = this.#clock.now()
     const expired = this.#lessor.expire(now, MAX_EXPIRING - this.#lessor.expiring)

@@ -1,5 +1,6 @@
 /** Lease expiry in an evicted cluster: which members wake up, when, and at what cost. */
 import { expect, test } from 'vitest'
+import { loadLeaseSleepMarker } from '../../../src/member/storage/member-table.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { status } from '../../harness/requests.ts'
@@ -172,3 +173,14 @@ test.each([1, 3])(
     }
   },
 )
+
+test('a revoked lease leaves no sleep marker, and no alarm is set for it again', () => {
+  const cluster = newCluster()
+  cluster.m1.grant(7, 30)
+  cluster.m1.revoke(7)
+  cluster.sleep()
+  expect(loadLeaseSleepMarker(cluster.leader.disk)).toBeNull()
+  const { alarmsSet, wakes } = cluster
+  cluster.run(60_000)
+  expect(cluster).toMatchObject({ alarmsSet, wakes })
+})
