@@ -34,6 +34,22 @@ it('a cluster can apply entries indefinitely without a new revision', () => {
   expect(db.apply(put('a', '2')).revision).toBe(3)
 })
 
+it.each([
+  [10, 1],
+  [2000, 2],
+])('a put of %i bytes and a later grant leave %i rows to compact', (bytes, rows) => {
+  const db = new TestDb()
+  db.apply(put('a', 'x'.repeat(bytes)), 1000, requestIdOf(1))
+  db.store.flush()
+  db.apply(grant(7n), 1000, requestIdOf(2))
+  expect(latestRevisionRows(db)[0]).toBe(rows)
+  db.crash()
+  expect(db.store.writtenIndex).toBe(2)
+  expect(db.versions()).toHaveLength(1)
+  for (const index of [1, 2])
+    expect(db.store.recent(requestIdOf(index))).toMatchObject({ index, revision: 2 })
+})
+
 it('a transaction can contain thousands of deletes', () => {
   const db = new TestDb()
   db.applyAll(

@@ -9,6 +9,9 @@ const KiB = 1024
  * lookups read a whole row and are faster with small rows, while scans are faster with large rows.
  */
 export const HISTORY_ROW_BYTES = 16 * KiB
+
+/** A history row up to this size is cheap to rewrite. */
+export const SMALL_ROW_BYTES = KiB
 /**
  * Once a revision spans this many rows, its remaining rows use the larger size
  * LONG_REVISION_ROW_BYTES. This ensures that one revision has enough rows to delete every key in a
