@@ -1,7 +1,9 @@
 /** Which small apps fit the free plan, and how long their calls take after a pause. */
 import type { Binding, Client } from '../../../packages/client/src/index.ts'
 import { FREE_PLAN, GB, type Usage } from '../../../src/base/billing.ts'
+import { COMPACTION_REVISION_SLACK } from '../../../src/limits.ts'
 import { atMost, type BenchmarkResult, count, type Verdict } from '../../report.ts'
+import { runCronJob } from '../year/app.ts'
 import { replay } from '../year/replay.ts'
 import { DAY_MS, YEAR } from '../year/schedule.ts'
 import { VOTERS } from './app.ts'
@@ -9,6 +11,11 @@ import { Deployment, ORIGIN, startClient, USER } from './platform/deployment.ts'
 import { centerOf } from './platform/geography.ts'
 import { type Platform, ROOT_PASSWORD } from './platform/platform.ts'
 import { metered, NOT_WARM } from './quiet-app.ts'
+
+/** The runs between two automatic compactions. Each writes three revisions. */
+const CRON_RUNS_PER_BATCH = Math.ceil((YEAR.retention * COMPACTION_REVISION_SLACK) / 3)
+/** A smaller batch is faster to measure, and slightly overstates the cost. */
+const RUNS = 60
 
 interface SmallApp {
   readonly name: string
@@ -30,39 +37,53 @@ const visit = (q: Client) => q.get('page').then(() => q.put('page', 'seen'))
 const CRON: SmallApp = { name: 'A lock and a put per minute', runsPerDay: 1440, run: writeReport }
 const APPS: readonly SmallApp[] = [
   { name: 'One put per minute', runsPerDay: 1440, run: (q) => q.put('page', 'seen') },
+  { name: 'A lock per minute', runsPerDay: 1440, run: runCronJob },
   CRON,
   { ...CRON, name: 'The same, with a login', logsIn: true },
-  { name: '1,000 visits with a get and a put', runsPerDay: 1000, run: visit },
-  { name: '4,000 such visits', runsPerDay: 4000, run: visit },
+  { name: '4,000 visits with a get and a put', runsPerDay: 4000, run: visit },
 ]
 
 /** Starts a client in a new isolate, on a machine whose edge isolate is new too. */
-function connectFrom(platform: Platform, region: string, logsIn = false): Client {
+function connectFrom(
+  platform: Platform,
+  region: string,
+  { logsIn = false, user = USER } = {},
+): Client {
   const machine = { place: centerOf(region, region.toUpperCase()) }
   const { connect } = startClient(platform.hostOf(machine))
   return logsIn
     ? connect({ url: ORIGIN, username: 'root', password: ROOT_PASSWORD })
-    : connect(platform.binding(machine, { user: USER, cluster: 'default' }) as Binding)
+    : connect(platform.binding(machine, { user, cluster: 'default' }) as Binding)
 }
 
-/** Returns the daily usage of an aged cluster. The runs take turns among the voters' regions. */
+/**
+ * Returns the daily usage of a cluster that compacts as many revisions as it writes. A million
+ * revisions take too long to write, so the measured runs compact recent history once.
+ * The runs take turns among the voters' regions.
+ */
 function usageOf(app: SmallApp, runs: number, vars = {}): Promise<Usage> {
   return Deployment.run({ vars }, async ({ platform }) => {
     await replay(platform, DAY_MS, 3 * DAY_MS, YEAR)
+    const root = connectFrom(platform, VOTERS[0] as string, { user: 'root' })
+    const compact = async () =>
+      root.compact((await root.txn().commit()).revision, { physical: true })
     const repeat = async (times: number): Promise<void> => {
       for (let n = 0; n < times; n++) {
-        const q = connectFrom(platform, VOTERS[n % VOTERS.length] as string, app.logsIn)
-        await Promise.all([app.run(q), platform.time.sleep(DAY_MS / app.runsPerDay)])
+        const pause = platform.time.sleep(DAY_MS / app.runsPerDay)
+        await app.run(connectFrom(platform, VOTERS[n % VOTERS.length] as string, app))
+        // A member that has just restarted deletes the rows during a later run.
+        if (n === times - 3) await compact()
+        await pause
       }
     }
     // By then, the first login's token has expired.
-    await repeat(6)
+    await repeat(9)
     return (await metered(platform, () => repeat(runs))).perDay
   })
 }
 
 /** Compares the cron job with every daily limit of the free plan. */
-export async function judgeCron(runs: number): Promise<Verdict[]> {
+export async function judgeCron(runs = RUNS): Promise<Verdict[]> {
   const perDay = await usageOf(CRON, runs)
   return (Object.keys(FREE_PLAN) as (keyof Usage)[]).map((key) =>
     atMost(`a lock per minute: ${key} per day`, perDay[key], FREE_PLAN[key]),
@@ -95,16 +116,15 @@ export function judgePauses(): Promise<Verdict[]> {
 }
 
 export async function freePlan(): Promise<BenchmarkResult> {
-  const runs = 36
   const rows: string[][] = []
   for (const app of APPS)
     for (const [isWarm, vars] of Object.entries({ yes: {}, no: NOT_WARM })) {
-      const { requests, rowsWritten, rowsRead, awakeSeconds } = await usageOf(app, runs, vars)
+      const { requests, rowsWritten, rowsRead, awakeSeconds } = await usageOf(app, RUNS, vars)
       const figures = [requests, rowsWritten, rowsRead, awakeSeconds * GB]
       rows.push([app.name, isWarm, ...figures.map((figure) => count(Math.round(figure)))])
     }
   const head = ['', 'warm', 'requests', 'rows written', 'rows read', 'GB-seconds']
   const tables = [{ title: 'The daily usage of small apps (virtual time)', head, rows }]
-  const verdicts = [...(await judgeCron(runs)), ...(await judgePauses())]
+  const verdicts = [...(await judgeCron(CRON_RUNS_PER_BATCH)), ...(await judgePauses())]
   return { name: 'free-plan', tables, verdicts, data: tables, failures: [] }
 }

@@ -20,7 +20,7 @@ const PLAN: Plan = {
 }
 
 const verdicts = judgeDays(await measureDays(PLAN, console.log), PLAN)
-verdicts.push(...(await judgeCron(12)), ...(await judgePauses()))
+verdicts.push(...(await judgeCron()), ...(await judgePauses()))
 for (const verdict of verdicts) {
   const { what, value, wanted } = verdict
   console.log(`${meetsTarget(verdict) ? 'ok' : 'MISSED'} ${what}: ${number(value)} (≤ ${wanted})`)
