@@ -21,7 +21,7 @@ interface SmallApp {
   readonly name: string
   readonly runsPerDay: number
   readonly logsIn?: boolean
-  run(q: Client): Promise<unknown>
+  run(q: Client, time: Platform['time']): Promise<unknown>
 }
 
 /** The calls of examples/cron. */
@@ -32,12 +32,20 @@ async function writeReport(q: Client): Promise<void> {
   await lock.release()
 }
 
+/** The cluster sleeps while the lock is held. */
+async function holdLock(q: Client, time: Platform['time']): Promise<void> {
+  const lock = await q.lock('report-lock')
+  await time.sleep(5000)
+  await lock.release()
+}
+
 const visit = (q: Client) => q.get('page').then(() => q.put('page', 'seen'))
 
 const CRON: SmallApp = { name: 'A lock and a put per minute', runsPerDay: 1440, run: writeReport }
 const APPS: readonly SmallApp[] = [
   { name: 'One put per minute', runsPerDay: 1440, run: (q) => q.put('page', 'seen') },
   { name: 'A lock per minute', runsPerDay: 1440, run: runCronJob },
+  { name: 'The same, held for 5 s', runsPerDay: 1440, run: holdLock },
   CRON,
   { ...CRON, name: 'The same, with a login', logsIn: true },
   { name: '4,000 visits with a get and a put', runsPerDay: 4000, run: visit },
@@ -70,7 +78,10 @@ function usageOf(app: SmallApp, runs: number, vars = {}): Promise<Usage> {
     const repeat = async (times: number): Promise<void> => {
       for (let n = 0; n < times; n++) {
         const pause = platform.time.sleep(DAY_MS / app.runsPerDay)
-        await app.run(connectFrom(platform, VOTERS[n % VOTERS.length] as string, app))
+        await app.run(
+          connectFrom(platform, VOTERS[n % VOTERS.length] as string, app),
+          platform.time,
+        )
         // A member that has just restarted deletes the rows during a later run.
         if (n === times - 3) await compact()
         await pause
