@@ -149,7 +149,8 @@ export class Mirror implements Iterable<Entry> {
     let needsReload = false
     for (let failures = 0; !this.ended.aborted; failures++) {
       try {
-        if (needsReload) this.#notify(await this.#load())
+        const changed = needsReload ? await this.#load() : []
+        if (changed.length > 0) this.#notify(changed)
         const options = { signal: this.ended, startRevision: this.#revision + 1n }
         const watcher = await startWatch(this.#caller, this.#space, this.#range, options)
         for await (const batch of watcher.batches()) {
@@ -175,11 +176,13 @@ export class Mirror implements Iterable<Entry> {
       if (entry === null) this.#entries.delete(key)
       else this.#entries.set(key, entry)
     this.#revision = revision
-    this.#notify(changes.map(({ key }) => key))
+    if (changes.length > 0) this.#notify(changes.map(({ key }) => key))
   }
 
   /** Calls `onChange` in a microtask, so that an exception in it cannot break the mirror. */
   #notify(keys: readonly string[]): void {
-    if (keys.length > 0) queueMicrotask(() => this.ended.aborted || this.#onChange(keys))
+    // The request is still running, even if a stall has delayed the timer.
+    if (isWorker) this.#sinceTimer = stopwatch()
+    queueMicrotask(() => this.ended.aborted || this.#onChange(keys))
   }
 }
