@@ -24,7 +24,7 @@ interface SmallApp {
   run(q: Client, time: Platform['time']): Promise<unknown>
 }
 
-/** The calls of examples/cron. */
+/** The calls of the cron job in docs/guides/locks.md. */
 async function writeReport(q: Client): Promise<void> {
   const lock = await q.tryLock('report-lock')
   if (lock === null) throw new Error('the lock was not free')

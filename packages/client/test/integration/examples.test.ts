@@ -210,7 +210,6 @@ test('flags: validates a change, lists it in the history and rolls it back', asy
 describe.concurrent('over time', () => {
   type Example = Awaited<ReturnType<typeof start>>
   let killSwitch: Example
-  let cron: Example
   let election: Example
   beforeAll(async () => {
     const [config, copy] = ['examples/kill-switch/wrangler.toml', 'examples/kill-switch/other.toml']
@@ -218,7 +217,6 @@ describe.concurrent('over time', () => {
     killSwitch = await start(config, copy, 'wrangler.toml')
     // The first call creates the cluster, which can take longer than the example's read timeout.
     await killSwitch.curl('/on', 'POST')
-    cron = await start('examples/cron/wrangler.toml', 'wrangler.toml')
     election = await start('examples/election/wrangler.toml', 'wrangler.toml')
   }, 300_000)
 
@@ -237,20 +235,6 @@ describe.concurrent('over time', () => {
     expect([await pay(), await curl('/pay')]).toEqual(Array(2).fill('Payments are paused\n'))
     expect(await curl('/on', 'POST')).toBe('Payments are on everywhere\n')
     expect(await pay()).toBe('Payment accepted\n')
-  })
-
-  test('cron: one run writes at a time, and a run that lost the lock is rejected', async () => {
-    const { server, curl } = cron
-    await server.getWorker().scheduled({ cron: '0 3 * * *' })
-    expect(await curl('/')).toMatch(/^Report: written by run \d+\n$/)
-    // Whichever run gets the lock takes 6 s. The other returns immediately.
-    const runs = [curl('/run?seconds=6'), curl('/run?seconds=6')]
-    expect(await Promise.race(runs)).toMatch(/^Skipped/)
-    await curl('/expire')
-    expect(await curl('/run')).toMatch(/^Run \d+ wrote the report/)
-    const report = await curl('/')
-    expect(await Promise.all(runs)).toContainEqual(expect.stringMatching(/was rejected/))
-    expect(await curl('/')).toBe(report)
   })
 
   test('election: another object takes over when the leader stops', async ({ expect }) => {
@@ -282,16 +266,27 @@ test('discovery: the gateway routes only to live servers', async () => {
   await expect.poll(responders, { interval: 500 }).toEqual(new Set([second]))
 })
 
-test('live: a page shows the current configuration and every change', async () => {
-  const { url, curl } = await start('examples/live/wrangler.toml', 'wrangler.toml')
-  await curl('/greeting', 'PUT', 'Hello')
+test('tickets: the page sells a seat, shows other buyers, retries and reconnects', async () => {
+  const config = 'examples/tickets/wrangler.toml'
+  writeFileSync(config, readFileSync(config, 'utf8').replace('SECONDS = 30', 'SECONDS = 3600'))
+  const { url } = await start(config, 'wrangler.toml')
   const chrome = await launchBrowser()
   onTestFinished(() => chrome.close())
-  const page = await chrome.newPage()
-  await page.goto(url)
-  await page.getByText('Hello', { exact: true }).waitFor()
-  await curl('/greeting', 'PUT', 'Good evening')
-  await curl('/background', 'PUT', 'rgb(1, 2, 3)')
-  await page.getByText('Good evening', { exact: true }).waitFor()
-  await page.waitForFunction("getComputedStyle(document.body).backgroundColor === 'rgb(1, 2, 3)'")
+  const [ann, ben] = [await chrome.newPage(), await chrome.newPage()]
+  await ben.addInitScript(`WebSocket = class extends WebSocket {
+    constructor(url) { globalThis.socket = super(url) }
+  }`)
+  for (const page of [ann, ben]) await page.goto(url)
+  const seat = (page: typeof ann, state: string) => page.locator(`.${state}:text-is("7")`)
+  await seat(ben, 'free').waitFor()
+  await seat(ann, 'free').click()
+  await seat(ben, 'held').waitFor()
+  await ann.getByText('Seat 7: Reserved').waitFor()
+
+  await ben.evaluate('socket.close()')
+  await ann.route('**/buy/7', (route) => route.fulfill({ status: 502 }), { times: 1 })
+  await seat(ann, 'reserved').click()
+  await ann.getByText('Seat 7: Bought').waitFor()
+  await seat(ben, 'sold').waitFor()
+  await ben.getByText('Tickets left: 149').waitFor()
 })
