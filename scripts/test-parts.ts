@@ -41,6 +41,7 @@ export const PARTS = {
   chaos: counted(/round \d+/, 'test/chaos/main.ts'),
   'chaos:strict': counted(/round \d+/, 'test/chaos/main.ts', '--strict'),
   week: counted(/^week \d+: /, '--conditions=@quorate/source', 'test/week/main.ts'),
+  sale: counted(/^sale \d+: /, '--conditions=@quorate/source', 'test/week/main.ts', '--sale'),
   year: counted(/^day \d+/, ...NODE_FLAGS, 'bench/parts/year/short.ts'),
   upgrade: counted(/^ok /, 'test/release/upgrade.ts'),
   conformance: counted(/^== /, 'test/conformance/main.ts'),

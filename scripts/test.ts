@@ -50,7 +50,7 @@ function suites(seed: string, reports: string): Record<SuiteName, readonly Stage
     extended: [
       [
         [withRounds(5, vitest('unit'))],
-        [...slowChecks, part('site'), part('build:etcd')],
+        [...slowChecks, part('site'), part('build:etcd'), seeded('sale')],
         [seeded('week'), part('year')],
       ],
       [
@@ -70,7 +70,7 @@ function suites(seed: string, reports: string): Record<SuiteName, readonly Stage
       [[part('build:etcd'), vitest('unit'), vitest('smoke'), vitest('integration')]],
       [[sim(10_000, ...jobs), part('bugs', ...jobs)]],
       [[seeded('chaos', '--faults', '1000'), seeded('chaos:strict', '--faults', '200')]],
-      [[seeded('week', '--minutes', '60'), part('year')]],
+      [[seeded('week', '--minutes', '60'), seeded('sale', '--minutes', '25'), part('year')]],
       [[seeded('upgrade'), seeded('etcd'), part('conformance')]],
     ],
   }

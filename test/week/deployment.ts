@@ -26,8 +26,9 @@ const USERS = {
   probe: ['probe'],
 }
 type User = keyof typeof USERS
-type OnFinished = (cleanUp: () => Promise<void>) => void
+export type OnFinished = (cleanUp: () => Promise<void>) => void
 
+export type Cluster = Awaited<ReturnType<typeof startCluster>>
 export type Deployment = Awaited<ReturnType<typeof deploy>>
 
 export interface Command {
@@ -38,15 +39,52 @@ export interface Command {
   readonly stdin?: string
 }
 
-export async function deploy(onFinished: OnFinished, signal: AbortSignal) {
-  const { url, dir, inject } = await startStrict(onFinished, [], {
+/** Starts the members in strict mode, with more `args` for `npm start`. */
+export async function startCluster(onFinished: OnFinished, args: readonly string[] = []) {
+  const { url, dir, inject } = await startStrict(onFinished, args, {
     QUORATE_ROOT_PASSWORD: PASSWORD,
   })
-  const { appUrl, probeUrl, user } = await startApp(onFinished, dir)
   const headers = { authorization: `Basic ${btoa(`root:${PASSWORD}`)}` }
   const created = await fetch(`${url}/clusters/default`, { method: 'POST', headers })
   if (!created.ok) throw new Error(`cannot create the cluster: ${await created.text()}`)
   const admin = connect({ url, username: 'root', password: PASSWORD, timeout: SETUP_TIMEOUT_MS })
+  const members: { region: string }[] = JSON.parse(readFileSync(join(dir, 'members.json'), 'utf8'))
+  const regions = members.map(({ region }) => region)
+  const vars = {
+    QUORATE_MEMBERS: MEMBERS.join(),
+    QUORATE_REGIONS: regions.join(),
+    QUORATE_ROOT_PASSWORD: PASSWORD,
+    QUORATE_PROCESS: 'app',
+  }
+  const processes = Object.fromEntries(
+    MEMBERS.map((name) => {
+      const address = UNIX + join(dir, 'run', insideSocket(name))
+      return [`PROCESS_${name}`, { type: 'external', address, http: {} }]
+    }),
+  )
+  /** Configures an edge for the app's process. */
+  const edge = (name: string, entry: string, more: Record<string, string> = {}) =>
+    workerWithMembers(name, entry, { ...vars, ...more }, processes)
+  const clients = { root: connect({ url, username: 'root', password: PASSWORD }) }
+  return { url, dir, inject, admin, clients, regions, edge }
+}
+
+/** Starts the app's process, in which each Worker has a port. */
+export function startWorkers(onFinished: OnFinished, workers: readonly object[]) {
+  const miniflare = new Miniflare({
+    telemetry: { enabled: false },
+    handleStructuredLogs: () => {},
+    workers: workers.map((worker) => ({ ...worker, dev: { unsafeDirectSockets: [{ port: 0 }] } })),
+  } as never)
+  onFinished(() => miniflare.dispose())
+  const urlOf = async (name: string) => (await miniflare.unsafeGetDirectURL(name)).origin
+  return { miniflare, urlOf }
+}
+
+export async function deploy(onFinished: OnFinished, signal: AbortSignal) {
+  const cluster = await startCluster(onFinished)
+  const { url, dir, admin } = cluster
+  const { appUrl, probeUrl, user } = await startApp(onFinished, cluster)
   await setUpAppUser(admin, user)
   const apiKeys = {} as Record<User, string>
   for (const name of Object.keys(USERS) as User[]) apiKeys[name] = await addUser(admin, name)
@@ -65,9 +103,9 @@ export async function deploy(onFinished: OnFinished, signal: AbortSignal) {
     })
   }
 
-  const clientOf = (username: User | 'root') => connect({ url, username, password: PASSWORD })
-  const clients = { root: clientOf('root'), ann: clientOf('ann'), mallory: clientOf('mallory') }
-  return { url, appUrl, probeUrl, dir, inject, apiKeys, clients, quorate }
+  const clientOf = (username: User) => connect({ url, username, password: PASSWORD })
+  const clients = { ...cluster.clients, ann: clientOf('ann'), mallory: clientOf('mallory') }
+  return { ...cluster, appUrl, probeUrl, apiKeys, clients, quorate }
 }
 
 /** Returns an API key of the new user. */
@@ -88,36 +126,16 @@ async function addUser(admin: Client, name: User): Promise<string> {
  * Starts one more workerd process, for the app's isolates and the edge that they are bound to. The
  * probes get an edge of their own in it, so that they share its delays but none of its state.
  */
-async function startApp(onFinished: OnFinished, dir: string) {
+async function startApp(onFinished: OnFinished, { dir, edge }: Cluster) {
   const [v1, v2] = [createApp(join(dir, 'v1'), 'v1'), createApp(join(dir, 'v2'), 'v2')]
   const here = (name: string) => fileURLToPath(new URL(name, import.meta.url))
-  const members: { region: string }[] = JSON.parse(readFileSync(join(dir, 'members.json'), 'utf8'))
-  const vars = {
-    QUORATE_MEMBERS: MEMBERS.join(),
-    QUORATE_REGIONS: members.map(({ region }) => region).join(),
-    QUORATE_ROOT_PASSWORD: PASSWORD,
-    QUORATE_PROCESS: 'app',
-  }
-  const processes = Object.fromEntries(
-    MEMBERS.map((name) => {
-      const address = UNIX + join(dir, 'run', insideSocket(name))
-      return [`PROCESS_${name}`, { type: 'external', address, http: {} }]
-    }),
-  )
-  const edge = (name: string) => workerWithMembers(name, here('edge.worker.ts'), vars, processes)
   const { entrypoint: exportName, props } = v1.binding
   const app = workerConfig('app', here('isolates.worker.ts'), {
     QUORATE: { type: 'worker', worker: 'quorate', exportName, props },
     LOADER: { type: 'worker-loader' },
     CODE: { type: 'text', value: JSON.stringify({ v1: v1.code, v2: v2.code }) },
   })
-  const dev = { unsafeDirectSockets: [{ port: 0 }] }
-  const miniflare = new Miniflare({
-    telemetry: { enabled: false },
-    handleStructuredLogs: () => {},
-    workers: [edge('quorate'), { ...edge('probe'), dev }, { ...app, dev }],
-  } as ConstructorParameters<typeof Miniflare>[0])
-  onFinished(() => miniflare.dispose())
-  const urlOf = async (name: string) => (await miniflare.unsafeGetDirectURL(name)).origin
+  const edges = ['quorate', 'probe'].map((name) => edge(name, here('edge.worker.ts')))
+  const { urlOf } = startWorkers(onFinished, [...edges, app])
   return { appUrl: await urlOf('app'), probeUrl: await urlOf('probe'), user: props.user }
 }

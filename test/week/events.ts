@@ -6,8 +6,9 @@ import { rollOutFields } from '../../packages/ui/src/config/save.ts'
 import type { Prng } from '../harness/prng.ts'
 import type { Version } from './app.ts'
 import { MEMBERS } from './deployment.ts'
+import { compaction, fault, restart } from './faults.ts'
 import { TRIAL_PERCENT } from './judge.ts'
-import { answer, attack, TYPOS } from './mistakes.ts'
+import { attack, TYPOS } from './mistakes.ts'
 import type { Week } from './week.ts'
 
 export type Event = (week: Week, prng: Prng) => Promise<void>
@@ -169,22 +170,6 @@ async function rollBackApp(week: Week, prng: Prng): Promise<void> {
   await week.succeed('ci', 'config publish')
 }
 
-async function compaction(week: Week): Promise<void> {
-  const { root } = week.deployment.clients
-  const compact = async () => root.compact((await root.put('compaction', '')).revision)
-  await week.until('a compaction', async () => (await answer(week, compact)) === 'accepted')
-  week.log('compacted')
-}
-
-/** Injects a fault of strict mode, and ends it after `hold`. */
-async function fault(week: Week, command: string, hold: () => Promise<unknown>): Promise<void> {
-  week.log(`fault: ${command}`)
-  await week.deployment.inject(command)
-  await hold()
-  await week.deployment.inject('r')
-  week.log(`recovered from: ${command}`)
-}
-
 /** Pauses or cuts off one member, at least until a visit has been judged without it. */
 function stall(week: Week, prng: Prng): Promise<void> {
   // The app's edge prefers the first member.
@@ -214,9 +199,4 @@ function outage(week: Week, prng: Prng): Promise<void> {
 function overload(week: Week, prng: Prng): Promise<void> {
   const command = prng.pick(['o all', 's all requestsPerSecond=3'])
   return fault(week, command, () => week.sleep(prng.between(6000, 10_000)))
-}
-
-/** Resets all members, as a deploy of Quorate does. */
-function restart(week: Week): Promise<void> {
-  return fault(week, 'd all', async () => {})
 }

@@ -1,18 +1,23 @@
 /**
- * `npm test -- week`: takes the app that `quorate create` writes through a bad week, and judges its
- * HTTP responses (docs/internals/verification.md). The last line is "N passed, N failed".
+ * `npm test -- week` and `sale`: take an app through a bad week, and judge what its visitors see
+ * (docs/internals/verification.md). The last line is "N passed, N failed".
  */
 import { setMaxListeners } from 'node:events'
 import { parseArgs } from 'node:util'
-import { Prng } from '../harness/prng.ts'
 import { deploy } from './deployment.ts'
-import { firstRelease, TRACKS, weekend } from './events.ts'
-import { keepVisiting } from './visitors.ts'
-import { formatLine, Week } from './week.ts'
+import { formatLine, type Scenario } from './run.ts'
+import { BUGS } from './sale/bugs.ts'
+import { deploySale } from './sale/deployment.ts'
+import { saleScenario } from './sale/events.ts'
+import { Sale } from './sale/visitors.ts'
+import { shopScenario } from './shop.ts'
+import { Week } from './week.ts'
 
-const HELP = `npm test -- week [options]
+const HELP = `npm test -- week|sale [options]
   --seed N      seed for the order and the details of the events (default 1)
-  --minutes N   continue with the next seeds for this long; a week takes about three minutes
+  --minutes N   continue with the next seeds for this long
+  --plant BUG   plant a bug in the sale, and pass only if it is found:
+                ${Object.keys(BUGS).join(', ')}
   --verbose     print the timeline as it happens`
 const JUDGE_INTERVAL_MS = 2000
 const MAX_VIOLATIONS = 10
@@ -21,11 +26,16 @@ const { values } = parseArgs({
   options: {
     seed: { type: 'string', default: '1' },
     minutes: { type: 'string', default: '0' },
+    sale: { type: 'boolean', default: false },
+    plant: { type: 'string' },
     verbose: { type: 'boolean', default: false },
     help: { type: 'boolean', short: 'h' },
   },
 })
-if (values.help || !/^\d+$/.test(values.seed) || !(Number(values.minutes) >= 0)) {
+const name = values.sale ? 'sale' : 'week'
+const bug = values.sale ? BUGS[values.plant ?? ''] : undefined
+const isUnknownBug = values.plant !== undefined && !bug
+if (values.help || isUnknownBug || !/^\d+$/.test(values.seed) || !(Number(values.minutes) >= 0)) {
   console.log(HELP)
   process.exit(values.help ? 0 : 2)
 }
@@ -49,59 +59,44 @@ async function runWeek(seed: bigint): Promise<boolean> {
   const ended = new AbortController()
   setMaxListeners(0, ended.signal)
   try {
-    const deployment = await deploy((step) => cleanUps.push(step), ended.signal)
-    const week = new Week(deployment, ended.signal, values.verbose)
-    const running = [live(week, seed), keepVisiting(week, seed), untilViolation(week)]
+    const scenario = await start(ended.signal)
+    const running = [scenario.live(seed), untilViolation(scenario)]
     const error = await Promise.race(running).then(() => undefined, String)
     ended.abort()
-    return report(week, seed, error)
+    return report(scenario, seed, error)
   } finally {
     for (const step of cleanUps.splice(0).reverse()) await step()
   }
 }
 
-/** Resolves once every event has happened. */
-async function live(week: Week, seed: bigint): Promise<void> {
-  await firstRelease(week)
-  const tracks = TRACKS.map(async ({ pauseMs, events }, i) => {
-    const prng = new Prng(seed, `track ${i}`)
-    for (const [name, event] of prng.shuffle(Object.entries(events))) {
-      await week.sleep(prng.int(pauseMs))
-      week.log(`== ${name}`)
-      await event(week, new Prng(seed, name))
-    }
-  })
-  await Promise.all(tracks)
-  await weekend(week)
+async function start(signal: AbortSignal): Promise<Scenario> {
+  const onFinished = (step: () => Promise<void>) => cleanUps.push(step)
+  return values.sale
+    ? saleScenario(new Sale(await deploySale(onFinished, bug), signal, values.verbose), bug?.breaks)
+    : shopScenario(new Week(await deploy(onFinished, signal), signal, values.verbose))
 }
 
-async function untilViolation(week: Week): Promise<void> {
-  while (week.history.violations().length === 0) await week.sleep(JUDGE_INTERVAL_MS)
+async function untilViolation({ run, violations }: Scenario): Promise<void> {
+  while (violations().length === 0) await run.sleep(JUDGE_INTERVAL_MS)
 }
 
-function report(week: Week, seed: bigint, error: string | undefined): boolean {
-  const { history } = week
-  const violations = history
-    .violations()
+function report({ run, violations, counts }: Scenario, seed: bigint, error?: string): boolean {
+  const found = violations()
     .slice(0, MAX_VIOLATIONS)
-    .map(({ visit: { start, end, isolate, user }, reason }) => ({
-      at: start,
-      text: `VIOLATION: user ${user} at ${isolate}, after ${Math.round(end - start)} ms, ${reason}`,
-    }))
-  const problem = violations[0]?.text ?? error
+    .map(({ at, text }) => ({ at, text: `VIOLATION: ${text}` }))
+  const problem = found[0]?.text ?? error
+  if (bug) {
+    console.log(
+      `${found.length > 0 ? 'found' : 'MISSED'} ${values.plant}: ${problem ?? 'no violation'}`,
+    )
+    return found.length > 0
+  }
   if (problem) {
-    const lines = [...(values.verbose ? [] : week.timeline), ...violations]
+    const lines = [...(values.verbose ? [] : run.timeline), ...found]
     for (const line of lines.sort((a, b) => a.at - b.at)) console.log(formatLine(line))
-    console.log(`seed ${seed}: ${problem}\nreplay: npm test -- week --seed ${seed}`)
+    console.log(`seed ${seed}: ${problem}\nreplay: npm test -- ${name} --seed ${seed}`)
     return false
   }
-  const failures = history.visits.filter(({ result }) => typeof result === 'string')
-  const counts = [
-    `${history.visits.length} visits in ${Math.round(week.now() / 1000)} s`,
-    `${history.judged(true).length} had to be open`,
-    `${history.judged(false).length} paused`,
-    `${failures.length} failed in the trial`,
-  ]
-  console.log(`week ${seed}: ${counts.join(', ')}`)
+  console.log(`${name} ${seed}: ${Math.round(run.now() / 1000)} s, ${counts().join(', ')}`)
   return true
 }

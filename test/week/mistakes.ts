@@ -6,6 +6,7 @@ import * as rpc from '@quorate/client/rpc'
 import { saveFields } from '../../packages/ui/src/config/save.ts'
 import type { Prng } from '../harness/prng.ts'
 import type { Event } from './events.ts'
+import type { Run } from './run.ts'
 import type { Week } from './week.ts'
 
 /** Each is a field and the text that someone types for it. */
@@ -85,8 +86,8 @@ function inCalls(call: Typo<unknown>): Event {
 }
 
 /** Repeats a call during an outage. Returns "accepted" or the error's code. */
-export function answer(week: Week, call: () => Promise<unknown>): Promise<string> {
-  return week.until(`a response to ${call}`, () =>
+export function answer(run: Run, call: () => Promise<unknown>): Promise<string> {
+  return run.until(`a response to ${call}`, () =>
     call().then(
       () => 'accepted',
       (error) => {
