@@ -135,6 +135,7 @@ async function comparePages(sale: Sale, site: Site): Promise<void> {
     const truth = await read()
     const stale = [...sale.pages].find(([, hall]) => !isDeepStrictEqual(hall, truth))
     if (!stale) return
+    if (seconds % 10 === 0) sale.log(`${stale[0]} is behind, with ${stale[1]?.left} tickets left`)
     if (seconds === MAX_STALE_SECONDS)
       return sale.judge.report('stale page', `${stale[0]} shows ${stale[1]?.left} tickets left`)
     await sale.sleep(1000)
