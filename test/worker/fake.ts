@@ -164,13 +164,16 @@ export class FakeSocket implements MemberSocket {
   binaryType = 'blob'
   bufferedAmount = 0
   closed = false
+  answersPings = true
   readonly #listeners = new Map<string, ((event: { data: unknown }) => void)[]>()
 
   accept(): void {}
 
   send(data: string | Uint8Array): void {
     if (this.closed) throw new Error('closed')
-    if (typeof data === 'string') this.acks.push(Number(data))
+    if (data === 'ping') {
+      if (this.answersPings) this.receive('pong')
+    } else if (typeof data === 'string') this.acks.push(Number(data))
     else this.requests.push(...unframe(data))
   }
 

@@ -28,6 +28,7 @@ export class WatchSocket extends FakeSocket {
 
   override send(data: string | Uint8Array): void {
     super.send(data)
+    if (data === 'ping') return
     this.#member.node.event('watch', (member) => member.onSocketMessage(this.#memberEnd, data))
     this.#run()
   }

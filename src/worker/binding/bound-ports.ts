@@ -247,7 +247,7 @@ class PrefixChecker {
 function boundSocket(socket: MemberSocket, checker: PrefixChecker): MemberSocket {
   return {
     send(data) {
-      // Text messages are acknowledgments.
+      // Text messages are acknowledgments and pings.
       for (const message of typeof data === 'string' ? [] : unframe(data)) {
         const request = decodeWatchRequest(message)
         if (request.kind === 'create') checker.checkRange(request.spec)

@@ -17,6 +17,13 @@ import type { RunningCall } from './running-call.ts'
 
 /** How long to wait before checking again whether the member has read the requests sent so far. */
 const SEND_POLL_MS = 10
+/**
+ * How often a stream checks whether its member is silent. It counts checks instead of time, so that
+ * a stall of the edge does not count against the member.
+ */
+const SILENCE_CHECK_MS = 5000
+const CHECKS_UNTIL_PING = 2
+const CHECKS_UNTIL_LOST = 5
 
 /**
  * Relays a watch stream between a client and a member. If the member is lost, the stream ends with
@@ -77,6 +84,8 @@ export class MemberWatchStream implements MessageStream {
   readonly #call: RunningCall
   /** The member's binary messages. Each holds one or more framed responses. */
   readonly #received: MessageQueue
+  readonly #silenceTimer = setInterval(() => this.#checkSilence(), SILENCE_CHECK_MS)
+  #silentChecks = 0
   #isOpen = true
 
   /** Rejects with an EtcdError if no member accepts the stream. */
@@ -100,7 +109,9 @@ export class MemberWatchStream implements MessageStream {
     call.memberSockets++
     this.#received = new MessageQueue(call.context, (error) => call.abort(error))
     socket.addEventListener('message', ({ data }) => {
-      // The only text that a member sends is the error that ends the stream.
+      this.#silentChecks = 0
+      if (data === 'pong') return
+      // The only other text that a member sends is the error that ends the stream.
       if (typeof data === 'string') this.end(parseStreamError(data))
       else if (!this.#received.push(new Uint8Array(data as ArrayBuffer))) this.end(null)
     })
@@ -138,6 +149,7 @@ export class MemberWatchStream implements MessageStream {
     this.#received.end(error)
     if (!this.#isOpen) return
     this.#isOpen = false
+    clearInterval(this.#silenceTimer)
     this.#call.memberSockets--
     try {
       this.#socket.close(1000, 'done')
@@ -152,6 +164,12 @@ export class MemberWatchStream implements MessageStream {
     this.#call.signal.removeEventListener('abort', this.close)
     this.#received.abort(error)
     this.end(error)
+  }
+
+  /** A client's pings end at the edge, so only the edge can notice a member that hangs. */
+  #checkSilence(): void {
+    if (++this.#silentChecks === CHECKS_UNTIL_PING) this.#send('ping')
+    else if (this.#silentChecks === CHECKS_UNTIL_LOST) this.end(Errors.stopped())
   }
 
   #send(data: string | Uint8Array): void {

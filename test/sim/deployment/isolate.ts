@@ -238,7 +238,9 @@ export class Isolate {
     webSocket.connect({
       send(data) {
         webSocket.bufferedAmount -= data.length
-        link.send(data)
+        // The platform responds to pings, without the member.
+        if (data === 'ping') webSocket.receive('pong')
+        else link.send(data)
       },
       close: () => link.disconnect(),
     })

@@ -43,6 +43,17 @@ async function openWatch(overrides: Partial<CallContext<Env>> = {}) {
   return { socket, responses }
 }
 
+it('ends a watch whose member hangs, but not one whose member has nothing to send', async () => {
+  const { socket, responses } = await openWatch()
+  const ended = responses.next().catch((error: unknown) => error)
+  await vi.advanceTimersByTimeAsync(100_000)
+  expect(socket.closed).toBe(false)
+  socket.answersPings = false
+  await vi.advanceTimersByTimeAsync(25_000)
+  expect(socket.closed).toBe(true)
+  expect(await ended).toMatchObject({ reason: 'stopped' })
+})
+
 describe('the subrequest limit', () => {
   it.each([
     [{}, 900],
