@@ -40,7 +40,8 @@ export function saleScenario(sale: Sale, only?: Rule): Scenario {
 
 async function sell(sale: Sale, seed: bigint): Promise<void> {
   const { sites } = sale.deployment
-  await sale.until('open pages', () => [...sale.pages.values()].every(Boolean))
+  const untilLoaded = () => sale.until('open pages', () => [...sale.pages.values()].every(Boolean))
+  await untilLoaded()
   const buyers = Promise.all(
     sites.flatMap((site) =>
       Array.from({ length: BUYERS_PER_REGION }, (_, i) =>
@@ -63,7 +64,13 @@ async function sell(sale: Sale, seed: bigint): Promise<void> {
     failProxies(sale, new Prng(seed, 'proxies')),
   ])
   // One member stays away to the end, so the pages that use it must move to another.
-  const end = () => fault(sale, `${prng.pick(OUTAGES)} ${prng.pick(MEMBERS)}`, rush)
+  const end = async () => {
+    // Earlier faults have moved the old pages' watches. New ones start at their nearest members.
+    const pages = sites.map((site) => sale.keepPageOpen(site, 'late'))
+    await Promise.race([untilLoaded(), ...pages])
+    await sale.sleep(1000)
+    await fault(sale, `${prng.pick(OUTAGES)} ${prng.pick(MEMBERS)}`, rush)
+  }
   await Promise.all([buyers, faults.then(end)])
 }
 

@@ -122,7 +122,7 @@ export class Sale extends Run<SaleDeployment> {
   }
 
   /** Keeps a page open. The proxy never drops a steady page, so no reconnect hides a stuck watch. */
-  async keepPageOpen(site: Site, kind: 'steady' | 'dropped'): Promise<never> {
+  async keepPageOpen(site: Site, kind: 'steady' | 'dropped' | 'late'): Promise<never> {
     const name = `${site.region}-${kind}-page`
     this.pages.set(name, undefined)
     for (; ; this.counts.reconnects++) {
