@@ -25,9 +25,7 @@ export function blocksOf(section: string, language: string): string[] {
 interface WranglerConfig {
   readonly compatibility_date: string
   readonly compatibility_flags?: readonly string[]
-  readonly services: readonly [
-    { binding: string; service: string; entrypoint: string; props: object },
-  ]
+  readonly services: { binding: string; service: string; entrypoint: string; props: object }[]
 }
 
 /**
@@ -35,7 +33,12 @@ interface WranglerConfig {
  * imports are resolved from `dir`.
  */
 export function startApps(apps: Record<string, string>, config: WranglerConfig, dir = root) {
-  const [{ binding, service, entrypoint, props }] = config.services
+  const env = Object.fromEntries(
+    config.services.map(({ binding, service, entrypoint, props }) => [
+      binding,
+      { type: 'worker', worker: service, exportName: entrypoint, props },
+    ]),
+  )
   const workers = Object.entries(apps).map(([name, contents]) => {
     const { outputFiles } = buildSync({
       ...WORKER_BUILD_OPTIONS,
@@ -50,7 +53,7 @@ export function startApps(apps: Record<string, string>, config: WranglerConfig, 
         compatibilityDate: config.compatibility_date,
         compatibilityFlags: config.compatibility_flags,
         manifest: { mainModule: 'app.mjs', modulesRoot: '/', modules },
-        env: { [binding]: { type: 'worker', worker: service, exportName: entrypoint, props } },
+        env,
       },
       dev: { unsafeDirectSockets: [{ port: 0 }] },
     }

@@ -19,20 +19,37 @@ beforeAll(async () => {
     greeting: codeOf('docs/getting-started/workers.md', 'Use the store'),
     sale: codeOf(KEYS, 'Use it from a Worker'),
     live: codeOf(WATCHES, 'Send changes to a browser'),
+    tenants: `${codeOf('docs/guides/production.md', 'Spread tenants over clusters')}
+      export default {
+        async fetch(request) {
+          const [tenant, key] = await request.json()
+          try {
+            await storeOf(tenant).put(key, tenant)
+            return Response.json(await storeOf(tenant).count({ prefix: '' }))
+          } catch (error) {
+            return new Response(error.message)
+          }
+        },
+      }`,
   }
   const service = { binding: 'QUORATE', service: 'quorate', entrypoint: 'QuorateBinding' }
   miniflare = startApps(apps, {
     compatibility_date: '2026-09-30',
-    services: [{ ...service, props: { user: 'root' } }],
+    services: [
+      { ...service, props: { user: 'root' } },
+      { ...service, binding: 'CLUSTER_A', props: { user: 'root', cluster: 'a' } },
+      { ...service, binding: 'CLUSTER_B', props: { user: 'root', cluster: 'b' } },
+    ],
   })
   url = (await miniflare.ready).origin
   const headers = { authorization: `Basic ${btoa(`root:${PASSWORD}`)}` }
-  expect((await fetch(`${url}/clusters/default`, { method: 'POST', headers })).ok).toBe(true)
+  for (const name of ['default', 'a', 'b'])
+    expect((await fetch(`${url}/clusters/${name}`, { method: 'POST', headers })).ok).toBe(true)
 }, 120_000)
 afterAll(() => miniflare.dispose())
 
-function client(prefix: string): Client {
-  const q = connect({ url, username: 'root', password: PASSWORD, prefix, timeout: 60_000 })
+function client(prefix: string, cluster = 'default'): Client {
+  const q = connect({ url, cluster, username: 'root', password: PASSWORD, prefix, timeout: 60_000 })
   onTestFinished(() => q.close())
   return q
 }
@@ -52,6 +69,18 @@ function run(statements: string, q: Client) {
 
 test('a Worker reads its own write', async () => {
   expect(await visit('greeting', '/')).toBe('hello')
+})
+
+test('a tenant reaches only its own keys, in its own cluster', async () => {
+  const put = (...args: string[]) =>
+    visit('tenants', '/', { method: 'POST', body: JSON.stringify(args) })
+  for (const tenant of ['acme', 'globex', 'initech']) expect(await put(tenant, '../k')).toBe('1')
+  for (const tenant of ['', 'acme/', '__proto__'])
+    expect(await put(tenant, 'k')).toBe('Unknown tenant')
+  const keysIn = async (cluster: string) =>
+    (await client('tenants/', cluster).getAll({ prefix: '' })).map(({ key }) => key)
+  expect(await keysIn('a')).toEqual(['acme/../k', 'globex/../k'])
+  expect(await keysIn('b')).toEqual(['initech/../k'])
 })
 
 test('simultaneous updates and counts are not lost', async () => {

@@ -160,6 +160,8 @@ declare const { resetCaches, testCluster, testWorker }: typeof import('@quorate/
 declare const cluster: import('@quorate/client/testing').TestCluster
 declare namespace Cloudflare {
   interface Env {
+    readonly CLUSTER_A: import('@quorate/client').Binding
+    readonly CLUSTER_B: import('@quorate/client').Binding
     readonly MEMBERS: DurableObjectNamespace<import('quorate').QuorateMember>
     readonly PASSWORD: string
     readonly QUORATE: import('@quorate/client').Binding
