@@ -1,5 +1,5 @@
 /** Raft and its log. A tick lasts TICK_MS. */
-import { MiB } from './units.ts'
+import { KiB, MiB } from './units.ts'
 
 /**
  * The size of the window for deduplicating retries by request ID, in log entries. If exceeded: an
@@ -59,6 +59,12 @@ export const MAX_INFLIGHT_BYTES = 8 * MiB
  * proposals are dropped and retried later.
  */
 export const MAX_UNCOMMITTED_BYTES = 32 * MiB
+
+/** How long after an append the leader holds later writes, unless that append commits sooner. */
+export const GROUP_COMMIT_MS = 5
+
+/** The most memory that those held writes use. If exceeded: the leader appends them at once. */
+export const GROUP_COMMIT_BYTES = 256 * KiB
 
 /**
  * The maximum size of the committed entries held in memory until they are applied. If exceeded:

@@ -265,13 +265,13 @@ export class PeerInbox {
     // Read the core's role, because the deciding vote may have arrived earlier in this batch.
     const { role } = raft
     const isLeader = role === Role.Leader
-    if (!isLeader && role !== Role.Candidate) return
+    if ((!isLeader && role !== Role.Candidate) || this.#host.safeMode.isActive) return
     if (!log.mayPropose || !this.#forwards.accept(m, term)) return
     if (!isLeader) proposals.buffer(m.entries.map((e) => e.data))
     else if (m.entries.some((e) => e.type === EntryType.ConfChange)) changes.onForwarded(m)
     else {
       leaderMover.onForwarded(m.from, m.entries.length)
-      proposals.append(m.entries)
+      proposals.onForwarded(m.entries)
     }
   }
 }

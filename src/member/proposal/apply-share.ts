@@ -11,6 +11,7 @@
  */
 import { ANONYMOUS_ACCOUNT, MEMBERS_ACCOUNT, userAccount } from '../../base/accounts.ts'
 import {
+  GROUP_COMMIT_BYTES,
   MAX_SCAN_ROWS,
   PROPOSAL_TIMEOUT_MS,
   REPROPOSE_TICKS,
@@ -70,6 +71,12 @@ interface Measurement {
   unseenRows: number
 }
 
+/** An entry that may be appended. `share` is null if applying it does not change the store. */
+interface Admitted {
+  readonly data: Uint8Array
+  readonly share: Share | null
+}
+
 /** Entries that were appended together. */
 interface Appended {
   readonly lastIndex: LogIndex
@@ -88,8 +95,11 @@ export class ApplyShare {
   readonly #ports: Pick<Ports, 'clock' | 'memory'>
   /** The accounts that have waiting or unapplied work. */
   readonly #accounts = new Map<string, Share>()
-  /** The entries that may be appended now. */
-  #admitted: Uint8Array[] = []
+  /** The admitted entries that `hold` has charged to their accounts, and their size. */
+  #held: Admitted[] = []
+  #heldBytes = 0
+  /** The entries that were admitted after those. */
+  #admitted: Admitted[] = []
   /** The charges since the last call to `onAppended`. */
   #charges: Charge[] = []
   readonly #unapplied: Appended[] = []
@@ -99,32 +109,63 @@ export class ApplyShare {
     this.#ports = ports
   }
 
-  /** Takes proposed entries, and returns the entries to append now, which may be earlier ones. */
-  admit(entries: readonly ProposedEntry[]): readonly Uint8Array[] {
+  get hasAdmitted(): boolean {
+    return this.#held.length > 0 || this.#admitted.length > 0
+  }
+
+  /** Admits or queues proposed entries, and admits the queued ones whose turn has come. */
+  admit(entries: readonly ProposedEntry[]): void {
     this.#releaseApplied()
     for (const { data, write: local } of entries) {
       const write = local === undefined ? this.#decode(data) : this.#describe(local)
-      if (write === null) this.#admitted.push(data)
+      if (write === null) this.#admitted.push({ data, share: null })
       else this.#submit(write, data)
     }
     for (const [key, share] of this.#accounts) {
       this.#advance(share)
       if (share.unapplied === 0 && share.measurement === null) this.#accounts.delete(key)
     }
-    const admitted = this.#admitted
-    this.#admitted = []
-    return admitted
   }
 
-  /** Reports that all that `admit` has returned is in the log, up to `lastIndex`, or lost. */
+  /**
+   * Charges the admitted entries to their accounts, so that they can wait for a later turn. Returns
+   * false if one has no account or does not fit. They must then all be appended now.
+   */
+  hold(): boolean {
+    for (let next = this.#admitted[0]; next !== undefined; next = this.#admitted[0]) {
+      const { data, share } = next
+      const bytes = sizeOf(data)
+      if (this.#heldBytes + bytes > GROUP_COMMIT_BYTES) return false
+      if (!share?.memory.tryResize(share.memory.bytes + bytes)) return false
+      this.#heldBytes += bytes
+      // A view would keep the peer's whole batch in memory.
+      this.#held.push({ data: new Uint8Array(data), share })
+      this.#admitted.shift()
+    }
+    return true
+  }
+
+  /** Removes and returns the admitted entries, in order. */
+  take(): Uint8Array[] {
+    for (const { data, share } of this.#held)
+      share?.memory.resize(share.memory.bytes - sizeOf(data))
+    const entries = [...this.#held, ...this.#admitted].map(({ data }) => data)
+    this.#held = []
+    this.#heldBytes = 0
+    this.#admitted = []
+    return entries
+  }
+
+  /** Reports that all that `take` has returned is in the log, up to `lastIndex`, or lost. */
   onAppended(lastIndex: LogIndex): void {
-    if (this.#admitted.length > 0 || this.#charges.length === 0) return
+    if (this.hasAdmitted || this.#charges.length === 0) return
     this.#unapplied.push({ lastIndex, charges: this.#charges })
     this.#charges = []
   }
 
-  /** Drops the waiting entries. */
+  /** Drops the waiting and held entries. */
   stop(): void {
+    this.take()
     for (const { memory } of this.#accounts.values()) memory.release()
   }
 
@@ -165,7 +206,7 @@ export class ApplyShare {
   }
 
   #pass(data: Uint8Array, shape: WriteShape, share: Share, work: number): void {
-    this.#admitted.push(data)
+    this.#admitted.push({ data, share })
     this.#charges.push({ share, work, addedRows: shape.addedRows, addedKeys: shape.addedKeys })
     share.unapplied += work
     for (const { measurement } of this.#accounts.values())
@@ -220,7 +261,7 @@ export class ApplyShare {
       if (ticks - tick > ABANDONED_TICKS) continue
       // Apply skips a duplicate, so it costs nothing.
       const write = store.recent(id) === null ? this.#decode(data) : null
-      if (write === null) this.#admitted.push(data)
+      if (write === null) this.#admitted.push({ data, share: null })
       else if (isSmall(write.shape)) this.#pass(data, write.shape, share, 1)
       else this.#measure(share, write, data)
     }

@@ -4,13 +4,14 @@
  */
 import {
   FORWARD_BYTES,
+  GROUP_COMMIT_MS,
   MAX_UNCOMMITTED_BYTES,
   PROPOSAL_TIMEOUT_MS,
   REPROPOSE_TICKS,
   REQUEST_WINDOW_ENTRIES,
 } from '../../limits.ts'
 import type { Store } from '../../mvcc/index.ts'
-import type { Ports } from '../../ports.ts'
+import type { Ports, Timer } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { Raft } from '../../raft/index.ts'
 import { Role } from '../../raft/index.ts'
@@ -39,7 +40,9 @@ export interface ProposerHost extends ApplyShareHost {
   readonly forwardTarget: MemberId
   readonly role: Role
   readonly term: Term
+  readonly commit: LogIndex
   readonly isLearner: boolean
+  turn(fn: () => void): void
 }
 
 /**
@@ -52,6 +55,10 @@ export class Proposer {
   readonly #forwards: Forwards
   readonly #ports: Ports
   #share: ApplyShare
+  /** When this leader last appended writes, or null if the next group need not wait for those. */
+  #appendedAt: number | null = null
+  /** Set while a group is held. */
+  #groupTimer: Timer | null = null
   /**
    * Set if all pending writes were sent to a candidate before it was confirmed as the leader.
    * Records that candidate and its term.
@@ -93,18 +100,21 @@ export class Proposer {
     const { writes, log, identity, term } = this.#host
     const buffered = this.#buffered?.term === term ? this.#buffered.data : []
     this.#buffered = null
+    // A term that began and ended within one turn was never reported. If its writes were appended
+    // now, they could follow their own retries.
+    this.stop()
     writes.proposeAgain()
     this.#sentAhead = { to: identity.id, term }
     if (!log.mayPropose) return []
-    return this.#share.admit(
+    this.#share.admit(
       this.#collect(MAX_UNCOMMITTED_BYTES).concat(buffered.map((data) => ({ data }))),
     )
+    return this.#share.take()
   }
 
-  /** Appends entries as the leader, or holds them back. It also appends any that were held. */
-  append(entries: readonly ProposedEntry[]): void {
-    const admitted = this.#share.admit(entries)
-    if (admitted.length > 0) this.#host.raft.propose(admitted)
+  /** Accepts a follower's writes as the leader. `propose` appends them with the local ones. */
+  onForwarded(entries: readonly ProposedEntry[]): void {
+    this.#share.admit(entries)
   }
 
   /** Called once everything that was proposed has been written to the log. */
@@ -114,6 +124,7 @@ export class Proposer {
 
   /** Drops the entries that this member held back while it was the leader. */
   stop(): void {
+    this.#clearGroupTimer()
     this.#share.stop()
     this.#share = new ApplyShare(this.#host, this.#ports)
   }
@@ -138,7 +149,8 @@ export class Proposer {
     changes.propose()
     const { role, log } = this.#host
     if (role === Role.Leader) {
-      if (log.mayPropose) this.append(writes.unproposed ? this.#collect(MAX_UNCOMMITTED_BYTES) : [])
+      if (log.mayPropose)
+        this.#append(writes.unproposed ? this.#collect(MAX_UNCOMMITTED_BYTES) : [])
       return
     }
     if (!writes.unproposed || forwardTarget === NO_MEMBER) return
@@ -149,6 +161,36 @@ export class Proposer {
       if (data.length === 0) return
       peers.send(this.#forwards.buildProposal(identity.id, forwardTarget, term, data))
     }
+  }
+
+  #append(entries: readonly ProposedEntry[]): void {
+    this.#share.admit(entries)
+    if (!this.#share.hasAdmitted || this.#holdGroup()) return
+    this.#clearGroupTimer()
+    this.#appendedAt = this.#ports.clock.now()
+    this.#host.raft.propose(this.#share.take())
+  }
+
+  /**
+   * Group commit: while the last append is recent and uncommitted, later writes wait, so that they
+   * share one log row and one commit at each member. Returns whether they wait.
+   */
+  #holdGroup(): boolean {
+    if (this.#appendedAt === null || this.#host.commit >= this.#host.log.lastIndex()) return false
+    const { clock } = this.#ports
+    const age = Math.abs(clock.now() - this.#appendedAt)
+    if (age >= GROUP_COMMIT_MS || !this.#share.hold()) return false
+    this.#groupTimer ??= clock.setTimer(GROUP_COMMIT_MS - age, () => {
+      this.#groupTimer = null
+      this.#appendedAt = null
+      this.#host.turn(() => {})
+    })
+    return true
+  }
+
+  #clearGroupTimer(): void {
+    if (this.#groupTimer !== null) this.#ports.clock.clearTimer(this.#groupTimer)
+    this.#groupTimer = null
   }
 
   #collect(maxBytes: number): ProposedEntry[] {

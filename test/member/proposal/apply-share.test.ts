@@ -1,6 +1,7 @@
 /** What one account may put into the log before it is applied. */
 import { beforeEach, expect, test, vi } from 'vitest'
 import {
+  GROUP_COMMIT_MS,
   MAX_REFRESHES_PER_SECOND,
   MAX_SCAN_ROWS,
   MAX_USER_KEY_BYTES,
@@ -195,6 +196,7 @@ test("another account's puts to other keys do not hold back a scan", () => {
       root,
     ),
   )
+  cluster.run(GROUP_COMMIT_MS + 1)
   expect(lastIndex()).toBe(before + 2)
 })
 
