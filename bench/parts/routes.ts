@@ -1,18 +1,20 @@
 /**
  * Measures the rate, latency and CPU time of puts and linearizable gets on each route to a cluster.
- * The same run measures etcd, and the route's floor: a server on the same runtime that does no work.
- * With `--long`, it also runs `etcdctl check perf`.
+ * The same run measures etcd, and the route's ceiling: a server on the same runtime that does no
+ * work, or one plain Durable Object. With `--long`, it also runs `etcdctl check perf`.
  */
 
-import { resolve } from 'node:path'
+import { writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from '../../test/etcd/build.ts'
 import { findEtcd } from '../../test/etcd/find.ts'
+import { temporaryDir } from '../../test/harness/cleanup.ts'
 import { cpuSeconds } from '../../test/harness/process-stats.ts'
-import { type LoadResult, runLoad } from '../load.ts'
+import { expect, type LoadResult, runLoad, type Workload } from '../load.ts'
 import type { Options } from '../options.ts'
 import { type BenchmarkResult, number, spreadText, type Table, type Verdict } from '../report.ts'
-import { gets, putsOfEach } from '../requests.ts'
+import { gets, key, putsOfEach } from '../requests.ts'
 import { ratios, spread } from '../stats.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
 import { etcdToolPath, run, startEtcd } from '../targets/etcd.ts'
@@ -32,7 +34,10 @@ const LONG_CALLS = 50_000
 const WARMUP_CALLS = 30_000
 /** Puts come first, because a get needs a key that exists. */
 const OPERATIONS = ['put', 'get'] as const
-const EMPTY_WORKER = fileURLToPath(new URL('../targets/empty.worker.ts', import.meta.url))
+/** The most CPU time that a call may take, relative to the checkout in `--before`. */
+const WANTED_CPU = 1.1
+const ONE_OBJECT = 'one object'
+const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 
 type Operation = (typeof OPERATIONS)[number]
 type Timing = Pick<LoadResult, 'rate' | 'p50' | 'p99'>
@@ -41,35 +46,51 @@ interface Route {
   readonly name: string
   /** Additional arguments for `npm start`. */
   readonly args: readonly string[]
-  /** The target rates, relative to etcd's. */
-  readonly wanted?: Readonly<Record<Operation, number>>
-  startFloor(): Promise<Target>
+  /** The target that rates are relative to, and the wanted ratios. */
+  readonly baseline: 'etcd' | typeof ONE_OBJECT
+  readonly wanted?: Readonly<Partial<Record<Operation, number>>>
+  /** If set, each call is its own request to the member with this role. */
+  readonly unbatched?: 'leader' | 'follower'
+  startCeiling(): Promise<Target>
   /** Makes `count` calls. Throws if one fails. */
   load(target: Target, operation: Operation, count: number): Promise<Timing>
 }
+
+const UNBATCHED = {
+  args: ['--no-grpc'],
+  baseline: ONE_OBJECT,
+  startCeiling: () => startWorker(ONE_OBJECT, 'one-object'),
+  // A member responds in protobuf. The response to a get contains the key only if it was found.
+  load: (target, operation, count) =>
+    loadJson(target, operation, count, expect(operation === 'get' ? key(0).slice(0, 8) : '')),
+} satisfies Partial<Route>
 
 const ROUTES: readonly Route[] = [
   {
     name: 'HTTP to the Worker',
     args: ['--no-grpc'],
     wanted: { put: 0.8, get: 0.6 },
-    startFloor: () =>
-      startCluster({ name: 'empty Worker', members: 1, entry: EMPTY_WORKER, args: ['--no-grpc'] }),
+    baseline: 'etcd',
+    startCeiling: () => startWorker('empty Worker', 'empty'),
     load: loadJson,
   },
   {
     name: 'JSON through the port',
     args: [],
-    startFloor: () => startTrivial('node:http'),
+    baseline: 'etcd',
+    startCeiling: () => startTrivial('node:http'),
     load: loadJson,
   },
   {
     name: 'gRPC',
     args: [],
     wanted: { put: 0.9, get: 0.7 },
-    startFloor: () => startTrivial('node:http2'),
+    baseline: 'etcd',
+    startCeiling: () => startTrivial('node:http2'),
     load: loadGrpc,
   },
+  { ...UNBATCHED, name: 'Unbatched, at the leader', unbatched: 'leader', wanted: { put: 0.6 } },
+  { ...UNBATCHED, name: 'Unbatched, through a follower', unbatched: 'follower' },
 ]
 
 /** The samples of one target and operation, round by round. */
@@ -100,8 +121,8 @@ export async function routes(
     try {
       targets.push(await startQuorate(route, null))
       if (options.before !== null) targets.push(await startQuorate(route, resolve(options.before)))
-      targets.push(await route.startFloor())
-      if (etcd !== null) targets.push(await startEtcd(etcd.binary))
+      targets.push(await route.startCeiling())
+      if (etcd !== null && route.baseline === 'etcd') targets.push(await startEtcd(etcd.binary))
       for (const operation of OPERATIONS) {
         log(`${route.name}: ${operation}`)
         series.push(...(await measure(route, operation, targets, options)))
@@ -122,11 +143,38 @@ export async function routes(
 }
 
 /** Starts the checkout in `root`, or this one if it is null. */
-async function startQuorate({ args }: Route, root: string | null): Promise<Target> {
-  const name = root === null ? 'quorate' : 'before'
-  const cluster = await startCluster({ name, members: 3, args, ...(root !== null && { root }) })
+async function startQuorate({ args, unbatched }: Route, root: string | null): Promise<Target> {
+  const cluster = await startCluster({
+    name: root === null ? 'quorate' : 'before',
+    members: 3,
+    args,
+    root: root ?? ROOT,
+    ...(unbatched && { entry: writeUnbatchedEntry(root ?? ROOT, unbatched) }),
+  })
   await awaitLeader(cluster)
   return cluster
+}
+
+/** Writes a main module with the members of the checkout in `root`, and returns its path. */
+function writeUnbatchedEntry(root: string, role: string): string {
+  const main = JSON.stringify(join(root, 'src/worker/main.ts'))
+  const file = join(temporaryDir('entry').path, 'main.ts')
+  writeFileSync(
+    file,
+    `import edge from ${main}
+     import { unbatched } from ${JSON.stringify(workerPath('unbatched'))}
+     export * from ${main}
+     export default unbatched(edge, '${role}')`,
+  )
+  return file
+}
+
+function startWorker(name: string, module: string): Promise<Target> {
+  return startCluster({ name, members: 1, entry: workerPath(module), args: ['--no-grpc'] })
+}
+
+function workerPath(module: string): string {
+  return join(ROOT, `bench/targets/${module}.worker.ts`)
 }
 
 async function measure(
@@ -161,9 +209,16 @@ async function measure(
   return cells.map(({ series }) => series)
 }
 
-async function loadJson(target: Target, operation: Operation, count: number): Promise<Timing> {
-  const work = (port: number) =>
-    operation === 'put' ? putsOfEach(port, KEYS) : gets(port, KEYS, false)
+async function loadJson(
+  target: Target,
+  operation: Operation,
+  count: number,
+  check?: Workload['check'],
+): Promise<Timing> {
+  const work = (port: number) => ({
+    ...(operation === 'put' ? putsOfEach(port, KEYS) : gets(port, KEYS, false)),
+    ...(check && { check }),
+  })
   const result = await runLoad({ ports: target.ports, connections: CLIENTS, count, work })
   if (result.errors > 0) throw new Error(`${target.name}: ${result.errorMessages.join(' | ')}`)
   return result
@@ -202,7 +257,7 @@ function find(all: readonly Series[], target: string, operation: Operation): Ser
 }
 
 function table(route: Route, all: readonly Series[], { rounds, before }: Options): Table {
-  const baselines = ['etcd', ...(before === null ? [] : ['before'])]
+  const baselines = [route.baseline, ...(before === null ? [] : ['before'])]
   const row = (series: Series): string[] => {
     const { operation, target, rates, p50, p99, cpu, nodeCpu } = series
     const versus = (name: string, field: 'rates' | 'cpu'): string =>
@@ -225,15 +280,18 @@ function table(route: Route, all: readonly Series[], { rounds, before }: Options
   }
 }
 
-function verdictsOf({ name, wanted }: Route, all: readonly Series[]): Verdict[] {
-  if (wanted === undefined) return []
-  return OPERATIONS.map((operation) => {
-    const rates = (target: string): number[] => find(all, target, operation)?.rates ?? []
-    return {
-      what: `${operation} ÷ etcd, ${name}`,
-      value: ratios(rates('quorate'), rates('etcd')).median,
-      wanted: wanted[operation],
-      atLeast: true,
+function verdictsOf({ name, baseline, wanted }: Route, all: readonly Series[]): Verdict[] {
+  return OPERATIONS.flatMap((operation) => {
+    const verdict = (field: 'rates' | 'cpu', other: string, wanted: number | undefined) => {
+      const [ours, theirs] = [find(all, 'quorate', operation), find(all, other, operation)]
+      if (!ours || !theirs || wanted === undefined) return []
+      const what = `${operation}${field === 'cpu' ? ' CPU' : ''} ÷ ${other}, ${name}`
+      const value = ratios(ours[field], theirs[field]).median
+      return [{ what, value, wanted, atLeast: field === 'rates' }]
     }
+    return [
+      ...verdict('rates', baseline, wanted?.[operation]),
+      ...verdict('cpu', 'before', WANTED_CPU),
+    ]
   })
 }
