@@ -115,6 +115,8 @@ test.each(['stays up', 'restarts', 'receives a snapshot'])(
     leader.put('a', 'new')
     if (history === 'receives a snapshot') follower.partition()
     fillWindow(cluster, history === 'receives a snapshot' ? 'v'.repeat(2000) : '')
+    // A brief partition would only delay the appends that are in flight.
+    cluster.run(5000)
     follower.heal()
     cluster.run(10_000)
     const to = { To: follower.id.toString(16) }
