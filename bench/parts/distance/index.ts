@@ -142,6 +142,8 @@ async function idleCalls(step: Step): Promise<Ratio[]> {
     await step.measurements.run([jobs.PUT], apps.slice(0, 1), [region])
     deployments.push({ region, apps })
   }
+  // Starting the later clusters can starve an earlier one into an election.
+  for (const app of deployments.flatMap(({ apps }) => apps)) await app.restoreLeader?.()
   await Promise.all(
     deployments.map(async ({ region, apps }, i) => {
       await sleep(i * STAGGER_MS)

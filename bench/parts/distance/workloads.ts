@@ -89,6 +89,7 @@ export const LOCK: Job = {
   operation: 'lock',
   run: together(HOLDERS, HOLDERS),
   rounds: 1,
+  isHeavy: true,
 }
 
 /** Checks mutual exclusion. Its times are not reported. */
