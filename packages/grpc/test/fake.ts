@@ -103,7 +103,9 @@ export async function fakeCluster(script: Script = {}, cluster: Server = createS
     if (url?.endsWith('/v3/watch?encoding=protobuf')) {
       const received: Buffer[] = []
       watches.push({ socket, headers, received })
-      socket.on('message', (data: Buffer) => received.push(data))
+      socket.on('message', (data: Buffer, isBinary) =>
+        isBinary ? received.push(data) : socket.send('pong'),
+      )
       for (const event of ['message', 'close']) socket.on(event, () => changes.emit('change'))
       return
     }

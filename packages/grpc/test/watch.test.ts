@@ -1,4 +1,5 @@
 /** Each gRPC watch stream has its own WebSocket to a member. */
+import { once } from 'node:events'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { WebSocket } from 'ws'
 import { settle } from '../../../test/harness/event-loop.ts'
@@ -72,6 +73,30 @@ test.each([
   },
 )
 
+function fakeIntervals(): void {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  onTestFinished(() => void vi.useRealTimers())
+}
+
+test('a quiet stream stays open until the member stops responding to pings', async () => {
+  fakeIntervals()
+  const { client, watches, until } = await fakeProxy()
+  const call = client().open(WATCH)
+  call.send(CREATE)
+  const { socket } = await until(() => watches[0]?.received[0] && watches[0])
+  for (const count of [1, 2]) {
+    vi.advanceTimersByTime(20_000)
+    const [message] = await once(socket, 'message')
+    expect(String(message)).toBe('ping')
+    socket.send(frame(event(count)))
+    await call.waitForMessages(count)
+  }
+  socket.removeAllListeners('message')
+  vi.advanceTimersByTime(25_000)
+  expect(await call.ended).toMatchObject({ code: 14, reason: 'stopped' })
+  expect(call.messages).toEqual([event(1), event(2)])
+})
+
 test('a stream that requires a leader fails at once if there is none', async () => {
   const { client, upgrades } = await fakeProxy(rejecting(NO_LEADER))
   const { ended } = client().open(WATCH, { hasleader: 'true' })
@@ -101,6 +126,7 @@ test.each([
 test('applies backpressure to the member while the client does not read', {
   tags: 'slow',
 }, async () => {
+  fakeIntervals()
   const { client, watches, until } = await fakeProxy()
   const call = client().open(WATCH)
   call.stream.pause()
@@ -110,6 +136,8 @@ test('applies backpressure to the member while the client does not read', {
   sendNext()
   await settle(() => sent)
   expect(sent).toBeLessThan(COUNT / 2)
+  // The member is silent only because the proxy does not read.
+  vi.advanceTimersByTime(60_000)
   call.stream.resume()
   await call.waitForMessages(COUNT)
 })

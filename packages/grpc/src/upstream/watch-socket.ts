@@ -14,12 +14,17 @@ import type { Link } from './link.ts'
 /** Served by `watchSocket` in src/worker/gateway/sockets.ts. */
 const PATH = '/v3/watch?encoding=protobuf'
 const REQUIRE_LEADER = { 'grpc-metadata-hasleader': 'true' }
+/** Silence is counted in checks, so that a stall of the proxy does not count against the member. */
+const SILENCE_CHECK_MS = 5000
+const CHECKS_UNTIL_PING = 2
+const CHECKS_UNTIL_LOST = 5
 
 export class WatchSocket {
   readonly #socket: WebSocket
   readonly #messages: AsyncIterator<unknown[], undefined>
   /** Messages that `receive` has not returned yet. The socket is paused while they pile up. */
   #unread = 0
+  #silentChecks = 0
 
   /** Opens a socket that closes when the caller's signal is aborted. Throws a StatusError. */
   static async open(link: Link, caller: Caller, requireLeader: boolean): Promise<WatchSocket> {
@@ -39,8 +44,11 @@ export class WatchSocket {
     this.#socket = socket
     this.#messages = on(socket, 'message', { close: ['close'] })
     socket.on('message', () => {
+      this.#silentChecks = 0
       if (++this.#unread > 1) socket.pause()
     })
+    const silenceTimer = setInterval(() => this.#checkSilence(), SILENCE_CHECK_MS).unref()
+    socket.once('close', () => clearInterval(silenceTimer))
     socket.resume()
     if (signal.aborted) socket.terminate()
     else {
@@ -60,12 +68,22 @@ export class WatchSocket {
    * that error. Throws Unavailable if the member is lost.
    */
   async receive(): Promise<Buffer> {
-    const next = await this.#messages.next().catch(() => null)
-    const [data, isBinary] = next?.value ?? []
-    if (--this.#unread === 0) this.#socket.resume()
-    if (isBinary) return data as Buffer
-    this.#socket.terminate()
-    throw parseError(String(data)) ?? new StatusError(STOPPED)
+    for (;;) {
+      const next = await this.#messages.next().catch(() => null)
+      const [data, isBinary] = next?.value ?? []
+      if (--this.#unread === 0) this.#socket.resume()
+      if (isBinary) return data as Buffer
+      if (String(data) === 'pong') continue
+      this.#socket.terminate()
+      throw parseError(String(data)) ?? new StatusError(STOPPED)
+    }
+  }
+
+  /** A client's pings end at the proxy, so only the proxy can notice a member that hangs. */
+  #checkSilence(): void {
+    if (this.#socket.isPaused) return
+    if (++this.#silentChecks === CHECKS_UNTIL_PING) this.#socket.send('ping')
+    else if (this.#silentChecks === CHECKS_UNTIL_LOST) this.#socket.terminate()
   }
 }
 
