@@ -29,7 +29,7 @@ const CALLS = 5000
 const LONG_CALLS = 50_000
 /**
  * Quorate's warm-up. After 10,000 calls, V8 still spends up to a fifth of the CPU time on compiling.
- * The other targets make one call per key.
+ * Unbatched calls warm it up sooner. They, and the other targets, make one call per key.
  */
 const WARMUP_CALLS = 30_000
 /** Puts come first, because a get needs a key that exists. */
@@ -104,6 +104,11 @@ interface Series {
   readonly cpu: number[]
   /** The part of `cpu` that is used by Node. */
   readonly nodeCpu: number[]
+  /**
+   * `cpu` while both checkouts of `--before` are under load at once. The machine's speed varies more
+   * from one second to the next than two checkouts usually differ.
+   */
+  readonly pairedCpu: number[]
 }
 
 export async function routes(
@@ -185,25 +190,44 @@ async function measure(
 ): Promise<Series[]> {
   const count = long ? LONG_CALLS : CALLS
   const cells = targets.map((target) => {
-    const samples = { rates: [], p50: [], p99: [], cpu: [], nodeCpu: [] }
+    const samples = { rates: [], p50: [], p99: [], cpu: [], nodeCpu: [], pairedCpu: [] }
     const series: Series = { target: target.name, operation, ...samples }
     return { target, series }
   })
-  const warmUp = (target: Target) =>
-    route.load(target, operation, ['quorate', 'before'].includes(target.name) ? WARMUP_CALLS : KEYS)
-  await Promise.all(targets.map(warmUp))
+  const checkouts = cells.filter(({ target }) => ['quorate', 'before'].includes(target.name))
+  await Promise.all(
+    cells.map((cell) => {
+      const calls = checkouts.includes(cell) && !route.unbatched ? WARMUP_CALLS : KEYS
+      return route.load(cell.target, operation, calls)
+    }),
+  )
+  const sample = async (target: Target) => {
+    const pids = target.pids()
+    // The last process of every target other than etcd is Node.
+    const nodePids = target.name === 'etcd' ? [] : pids.slice(-1)
+    const before = { all: cpuSeconds(pids), node: cpuSeconds(nodePids) }
+    return {
+      ...(await route.load(target, operation, count)),
+      cpu: ((cpuSeconds(pids) - before.all) / count) * 1e6,
+      nodeCpu: ((cpuSeconds(nodePids) - before.node) / count) * 1e6,
+    }
+  }
+  // These rounds come first, while both checkouts have made the same calls.
+  for (let round = 0; round < rounds && checkouts.length > 1; round++)
+    await Promise.all(
+      checkouts.map(async ({ target, series }) =>
+        series.pairedCpu.push((await sample(target)).cpu),
+      ),
+    )
   for (let round = 0; round < rounds; round++) {
     for (const { target, series } of round % 2 === 0 ? cells : cells.toReversed()) {
-      const pids = target.pids()
-      // The last process of every target other than etcd is Node.
-      const nodePids = target.name === 'etcd' ? [] : pids.slice(-1)
-      const before = { all: cpuSeconds(pids), node: cpuSeconds(nodePids) }
-      const { rate, p50, p99 } = await route.load(target, operation, count)
+      if (target.name === 'before') continue
+      const { rate, p50, p99, cpu, nodeCpu } = await sample(target)
       series.rates.push(rate)
       series.p50.push(p50)
       series.p99.push(p99)
-      series.cpu.push(((cpuSeconds(pids) - before.all) / count) * 1e6)
-      series.nodeCpu.push(((cpuSeconds(nodePids) - before.node) / count) * 1e6)
+      series.cpu.push(cpu)
+      series.nodeCpu.push(nodeCpu)
     }
   }
   return cells.map(({ series }) => series)
@@ -257,41 +281,44 @@ function find(all: readonly Series[], target: string, operation: Operation): Ser
 }
 
 function table(route: Route, all: readonly Series[], { rounds, before }: Options): Table {
-  const baselines = [route.baseline, ...(before === null ? [] : ['before'])]
   const row = (series: Series): string[] => {
     const { operation, target, rates, p50, p99, cpu, nodeCpu } = series
-    const versus = (name: string, field: 'rates' | 'cpu'): string =>
-      name === target
+    const versus = (name: string, field: 'rates' | 'cpu' | 'pairedCpu'): string =>
+      name === target || series[field].length === 0
         ? ''
         : spreadText(ratios(series[field], find(all, name, operation)?.[field] ?? []))
     return [
       `${operation}, ${target}`,
       ...[rates, p50, p99, cpu, nodeCpu].map((values) => number(spread(values).median)),
-      ...baselines.flatMap((name) => [versus(name, 'rates'), versus(name, 'cpu')]),
+      versus(route.baseline, 'rates'),
+      versus(route.baseline, 'cpu'),
+      ...(before === null ? [] : [versus('before', 'pairedCpu')]),
     ]
   }
   return {
     title: `${route.name}: ${CLIENTS} clients (${rounds} rounds)`,
     head: [
       ...['', 'calls/s', 'p50 ms', 'p99 ms', 'CPU µs', 'in Node'],
-      ...baselines.flatMap((name) => [`rate ÷ ${name}`, `CPU ÷ ${name}`]),
+      `rate ÷ ${route.baseline}`,
+      `CPU ÷ ${route.baseline}`,
+      ...(before === null ? [] : ['CPU ÷ before']),
     ],
-    rows: all.map(row),
+    rows: all.filter(({ target }) => target !== 'before').map(row),
   }
 }
 
 function verdictsOf({ name, baseline, wanted }: Route, all: readonly Series[]): Verdict[] {
   return OPERATIONS.flatMap((operation) => {
-    const verdict = (field: 'rates' | 'cpu', other: string, wanted: number | undefined) => {
+    const verdict = (field: 'rates' | 'pairedCpu', other: string, wanted: number | undefined) => {
       const [ours, theirs] = [find(all, 'quorate', operation), find(all, other, operation)]
       if (!ours || !theirs || wanted === undefined) return []
-      const what = `${operation}${field === 'cpu' ? ' CPU' : ''} ÷ ${other}, ${name}`
+      const what = `${operation}${field === 'rates' ? '' : ' CPU'} ÷ ${other}, ${name}`
       const value = ratios(ours[field], theirs[field]).median
       return [{ what, value, wanted, atLeast: field === 'rates' }]
     }
     return [
       ...verdict('rates', baseline, wanted?.[operation]),
-      ...verdict('cpu', 'before', WANTED_CPU),
+      ...verdict('pairedCpu', 'before', WANTED_CPU),
     ]
   })
 }
