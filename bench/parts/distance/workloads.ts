@@ -147,7 +147,9 @@ function variantsOf(job: Job) {
   })
   return {
     alone: job,
-    four: variant(', four at once', together(4)),
+    four: variant(', four at once', (round) =>
+      inSequence({ ...round, call: async () => void (await together(4)(round)) }),
+    ),
     slow: { ...atRate(20), isHeavy: false },
     fast: atRate(200),
     idle: after(`${IDLE_MS / 1000} idle seconds`, () => sleep(IDLE_MS)),
