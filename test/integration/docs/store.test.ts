@@ -121,6 +121,7 @@ test('one buyer gets a seat, and a page follows the sale across a reconnect', as
   const results = await Promise.all(buyers.map((buyer) => buy('/1', buyer)))
   expect(results.toSorted()).toEqual(['Taken', 'Taken', 'Yours'])
   expect(await visit('sale', '/1')).toBe(buyers[results.indexOf('Yours')])
+  expect(await Promise.all(buyers.map((buyer) => buy('/1', buyer)))).toEqual(results)
 
   const sockets: WebSocket[] = []
   const timer = Promise.withResolvers<() => void>()
