@@ -35,7 +35,7 @@ export interface Contents {
 const TTL_S = 100 * 365 * 24 * 3600
 const ALL_KEYS = { key: b64('\0'), range_end: b64('\0') }
 
-/** Writes keys with history, deletes, a compaction, a schema, leases, users and roles. */
+/** Writes keys with history, deletes, a compaction, a schema, leases, counters, users and roles. */
 export async function writeContents(url: string, name: string): Promise<void> {
   const put = (key: string, value: string | Uint8Array, lease = 0) =>
     call(url, '/v3/kv/put', { key: b64(latin1Bytes(key)), value: b64(value), lease })
@@ -66,6 +66,10 @@ export async function writeContents(url: string, name: string): Promise<void> {
   await put('leased/b', 'b', 1)
   await put('leased/revoked', 'c', 3)
   await call(url, '/v3/lease/revoke', { ID: 3 })
+  await call(url, '/v3/lease/grant', { ID: 4, TTL: TTL_S, quorate_fixed: true })
+  await put('leased/fixed', 'd', 4)
+  for (const by of [5, -2])
+    await call(url, '/v3/kv/increment', { key: b64('counter'), by, min: 0, ttl: TTL_S })
 
   for (const role of ['root', 'app']) await call(url, '/v3/auth/role/add', { name: role })
   for (const perm of [
@@ -118,7 +122,13 @@ export async function readContents(url: string): Promise<Contents> {
       ID,
       keys: true,
     })
-    leases.push({ ID, ttl: lease.grantedTTL, keys: (lease.keys ?? []).map(formatBytes).sort() })
+    const { result: renewed } = await read<{ result: Json }>('/v3/lease/keepalive', { ID })
+    leases.push({
+      ID,
+      ttl: lease.grantedTTL,
+      keys: (lease.keys ?? []).map(formatBytes).sort(),
+      ...(renewed.TTL !== lease.grantedTTL && { isFixed: true }),
+    })
   }
 
   const users: Json[] = []
