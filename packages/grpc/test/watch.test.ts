@@ -127,6 +127,8 @@ test('applies backpressure to the member while the client does not read', {
   tags: 'slow',
 }, async () => {
   fakeIntervals()
+  const pause = vi.spyOn(WebSocket.prototype, 'pause')
+  onTestFinished(() => pause.mockRestore())
   const { client, watches, until } = await fakeProxy()
   const call = client().open(WATCH)
   call.stream.pause()
@@ -137,6 +139,7 @@ test('applies backpressure to the member while the client does not read', {
   await settle(() => sent)
   expect(sent).toBeLessThan(COUNT / 2)
   // The member is silent only because the proxy does not read.
+  while (!pause.mock.contexts.some((paused) => (paused as WebSocket).isPaused)) await settle()
   vi.advanceTimersByTime(60_000)
   call.stream.resume()
   await call.waitForMessages(COUNT)
