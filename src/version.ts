@@ -15,7 +15,7 @@ declare const TEST_CLUSTER_FORMAT: number | undefined
  * of those encodings changes (see "Changing a format" in docs/internals/raft.md).
  */
 export const CLUSTER_FORMAT = typeof TEST_CLUSTER_FORMAT === 'number' ? TEST_CLUSTER_FORMAT : 7
-export const QUORATE_VERSION = '0.3.0'
+export const QUORATE_VERSION = '0.4.0'
 
 /** The first release that supports each cluster format, and so the limit for a rollback. */
 export const FIRST_RELEASE_BY_FORMAT: ReadonlyMap<number, string> = new Map([
