@@ -32,6 +32,11 @@ const RESIZE_AFTER_ROWS = 1 / 4
  * unasked, so that it can at least start and serve snapshots.
  */
 const MAX_ALARM_ABORTS = 2
+/**
+ * SQLite's size counts whole pages, even nearly empty ones, so the quota tolerates one page more.
+ * Otherwise the 13 pages of an empty database would fill the quota of etcd's `TestAlarm`.
+ */
+const PAGE_BYTES = 4096
 
 type QuotaPorts = Pick<Ports, 'sql' | 'clock' | 'random' | 'host' | 'crashes'>
 
@@ -180,7 +185,7 @@ export class Quota {
     const now = this.#ports.clock.now()
     const age = now - this.#measuredAt
     if (age >= 0 && age < QUOTA_REFRESH_MS && this.#admitted < QUOTA_REFRESH_BYTES) return
-    this.#size = this.dataBytes
+    this.#size = this.dataBytes - PAGE_BYTES
     this.#measuredAt = now
     this.#admitted = 0
   }

@@ -37,6 +37,12 @@ function createCluster(config: Config = {}): Cluster {
 const alarmsAt = (m: ClusterMember): readonly string[] => m.inspection?.alarms ?? []
 
 describe('alarms', () => {
+  test("a new cluster accepts a small put under the quota of etcd's TestAlarm", () => {
+    const { m1 } = createCluster({ quotaBytes: 13 * 4096 })
+    m1.put('small', new Uint8Array(64))
+    expect(rejectionMessage(() => m1.put('page', new Uint8Array(4096)))).toBe(NO_SPACE)
+  })
+
   test('large writes over the quota wait for the alarm as long as the memory budget allows', {
     tags: 'slow',
   }, () => {
