@@ -44,6 +44,13 @@ const printed = () => String(vi.mocked(process.stdout.write).mock.lastCall?.[0])
 const MINIMAL_TOML = 'name = "app" # mine\nmain = "index.ts"\n'
 const existingBinding = { name: 'ROOMS', class_name: 'Room' }
 
+test('shows how to keep the tests of a Workers Vitest project running', async () => {
+  const manifest = { devDependencies: { '@cloudflare/vitest-plugin': '*' } }
+  createProject({ 'wrangler.toml': MINIMAL_TOML, 'package.json': JSON.stringify(manifest) })
+  await init('--yes')
+  expect(printed()).toContain('miniflare: { workers: [await testWorker()] },')
+})
+
 test('edits the target of a symbolic link, and keeps the link', async () => {
   const dir = createProject({ 'shared.toml': MINIMAL_TOML })
   symlinkSync('shared.toml', join(dir, 'wrangler.toml'))

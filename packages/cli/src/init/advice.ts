@@ -22,11 +22,7 @@ export function nextSteps(setup: Setup): string[] {
     ...(missing.length > 0 ? [`Install ${missing.join(' and ')}. See ${GUIDE}.`] : []),
     codeStep(setup),
     block('Start the app and a local cluster:', [`${manager} run dev`]),
-    ...(hasPool && !setup.isEmbedded
-      ? [
-          `Your tests now need the binding${setup.definition ? ' and your values' : ''}. See ${page('guides/testing')}.`,
-        ]
-      : []),
+    ...when(hasPool && !setup.isEmbedded, testStep(setup)),
     setup.isEmbedded
       ? `The first deployment needs a root password. See ${GUIDE}.`
       : deployStep(setup),
@@ -105,6 +101,16 @@ function configExample(client: string, { file, name }: Definition, app: App, mai
     ],
     honoRoute: ["app.get('/example', (c) => c.json(c.var.config))"],
   }
+}
+
+function testStep({ definition }: Setup): string {
+  return block('Your tests now need the binding. Add it to your Vitest configuration:', [
+    "import { testWorker } from '@quorate/client/testing'",
+    '',
+    '// In the options of cloudflareTest:',
+    'miniflare: { workers: [await testWorker()] },',
+    ...(definition ? [`// To store your values there, see ${page('guides/testing')}.`] : []),
+  ])
 }
 
 function deployStep({ app, config, definition }: Setup): string {
