@@ -106,11 +106,14 @@ test("the README's Worker and configuration keep their promises", {
   await run(`QUORATE_PASSWORD=${PASSWORD} ${deploy}`)
   expect(await run(release)).toContain('The app is deployed')
 
-  expect(await visit('store')).toBe('200 green')
+  const visits = await Promise.all(Array.from({ length: 10 }, () => visit('store')))
+  expect(visits).toEqual(Array(10).fill('200 green'))
   const q = connect({ url: env.URL, username: 'root', password: PASSWORD, timeout: 60_000 })
   onTestFinished(() => q.close())
   const ID = (await q.get('invites/ann'))?.lease ?? 0n
   expect((await q.call(LeaseTimeToLive, { ID })).grantedTTL).toBe(600n)
+  expect(await q.get('visits').text()).toBe('10')
+  expect((await q.get('seats/12'))?.version).toBe(1)
   expect(await q.get('report').text()).toBe('done')
   expect(await q.getAll({ prefix: 'locks/' })).toHaveLength(0)
 
