@@ -45,6 +45,17 @@ export const STOPPED: Status = {
   reason: 'stopped',
 }
 
+/**
+ * Returns the status of a failed write of which an earlier attempt may have been applied. The error
+ * describes only the last attempt. etcd's clients judge by its code, so they would report the write
+ * as rejected, or resend it as a new one after a token error.
+ */
+export function afterUnknownAttempt(status: Status): Status {
+  if (status.reason === 'writeResponseTooLarge') return status
+  const isAmbiguous = status.code === Code.Unavailable || status.code === Code.DeadlineExceeded
+  return { ...(isAmbiguous ? status : STOPPED), isOutcomeUnknown: true }
+}
+
 /** An expected failure of a call, with the status that its client receives. */
 export class StatusError extends Error {
   readonly status: Status

@@ -223,11 +223,11 @@ test('retries a call after its session is lost only if the call is idempotent', 
   expect([received(), attempts.length]).toEqual(['', 7])
 })
 
-test('a write with a request ID reports its age when it is relayed after a lost session', async () => {
+test('a write has an unknown outcome if no session can replace its lost one', async () => {
   onTestFinished(() => void vi.useRealTimers())
   let isCut = false
   const { port } = await fakeProxy({
-    onRequest: ({ headers }, response) => response.end(`age ${headers['quorate-request-age']}`),
+    onRequest: (_, response) => response.writeHead(400).end('rejected'),
     onCall({ socket }) {
       isCut = true
       socket.terminate()
@@ -240,7 +240,7 @@ test('a write with a request ID reports its age when it is relayed after a lost 
     },
   })
   const write = request('named', `Quorate-Request-Id: ${'ab'.repeat(16)}\r\n`, '/v3/kv/put')
-  expect(await roundTrip(port, write)).toMatch(/age [1-9]\d*$/)
+  expect(await roundTrip(port, write)).toMatch(/^HTTP\/1.1 503 .*quorate-outcome: unknown/s)
 })
 
 test.each(['JSON', 'gRPC'])(

@@ -45,6 +45,30 @@ test('a JSON write has an unknown outcome if its retry is rejected because of ov
   expect([status, headers.get('quorate-outcome')]).toEqual([503, 'unknown'])
 })
 
+test.each([
+  ['may have been applied', true, 14, 'unknown'],
+  ['was not applied', false, 16, null],
+])(
+  'a write whose first attempt %s, and whose retry is rejected',
+  async (_, unknown, code, outcome) => {
+    const { client, port } = await fakeProxy({
+      onCall(call) {
+        if (call.ageMs) return call.respond({ code: 16, reason: 'invalidAuthToken' })
+        drain(call)
+        call.respond({ code: 14, reason: 'stopped', unknown })
+      },
+    })
+    expect.soft(await client().call(PUT, Buffer.of())).toMatchObject({ code })
+    const response = await fetch(`http://127.0.0.1:${port}/v3/kv/put`, {
+      method: 'POST',
+      headers: { 'quorate-request-id': 'ab'.repeat(16) },
+      body: '{}',
+    })
+    expect(await response.json()).toMatchObject({ code })
+    expect(response.headers.get('quorate-outcome')).toBe(outcome)
+  },
+)
+
 /** Starts `count` concurrent puts, and returns how many of them succeed. */
 async function succeeded(client: Client, count: number): Promise<number> {
   const puts = Array.from({ length: count }, () => client.call(PUT, Buffer.of()))

@@ -4,6 +4,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import type { Rpc } from '../generated/rpcs.ts'
+import { afterUnknownAttempt, StatusError } from '../status.ts'
 import { Attempts } from '../upstream/attempts.ts'
 import type { Cluster } from '../upstream/cluster.ts'
 import { SessionLost, type SessionRequest } from '../upstream/session.ts'
@@ -29,15 +30,22 @@ export async function unary(
     timeoutMs: rpc.blocking ? 0 : Math.ceil(call.timeoutMs ?? 0),
     requireLeader: call.requireLeader,
   }
+  let mayBeApplied = false
+  const fail = (error: unknown): never => {
+    if (!mayBeApplied || !(error instanceof StatusError)) throw error
+    throw new StatusError(afterUnknownAttempt(error.status))
+  }
   for (const attempts = new Attempts(call.timeoutMs); ; ) {
-    const upstream = await sessions.start(request, call, attempts)
+    const upstream = await sessions.start(request, call, attempts).catch(fail)
     try {
       return await upstream.receiveChunks()
     } catch (error) {
       // A lock or campaign may have waited a long time for another client. That time should not
       // count against the retry deadline.
       if (rpc.blocking) attempts.renew()
-      if (!(error instanceof SessionLost)) throw error
+      if (!(error instanceof SessionLost)) return fail(error)
+      // A lock or campaign routinely outlasts a session, and is safe to repeat.
+      mayBeApplied ||= rpc.write && !rpc.blocking && error.mayHaveRun
       await attempts.onSessionLost(error, call.signal, sessions.retryBudget)
     }
   }

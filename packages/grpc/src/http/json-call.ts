@@ -8,9 +8,11 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Caller } from '../client.ts'
 import { RPCS, type Rpc } from '../generated/rpcs.ts'
 import {
+  afterUnknownAttempt,
   Code,
   httpStatus,
   isLoadShedding,
+  STOPPED,
   type Status,
   StatusError,
   streamError,
@@ -20,7 +22,6 @@ import type { Clusters } from '../upstream/cluster.ts'
 import { isLoopback } from '../upstream/loopback.ts'
 import { type SessionCall, SessionLost } from '../upstream/session.ts'
 import { readBody } from './body.ts'
-import type { Header } from './exchange.ts'
 
 const FREQUENT_RPCS = new Map<string | undefined, Rpc>(
   [
@@ -63,13 +64,6 @@ const COMMON_HEADERS = [
   ...['access-control-allow-methods', 'POST, GET, OPTIONS, PUT, DELETE'],
 ]
 
-/** The state of a request that could not be sent over a session and must be relayed over HTTP. */
-export interface Fallback {
-  /** The part of the body that has been read. */
-  readonly bodyStart: Buffer
-  readonly extraHeaders: readonly Header[]
-}
-
 /** Returns the request's RPC if the request can be sent over a session, and null otherwise. */
 export function frequentRpcOf(request: IncomingMessage): Rpc | null {
   const { method, url, httpVersion, rawHeaders } = request
@@ -89,7 +83,8 @@ export function frequentRpcOf(request: IncomingMessage): Rpc | null {
 
 /**
  * Serves a request over a session. `rpc` is the result of `frequentRpcOf`. Returns null once the
- * response has been sent, or a Fallback if the request must be relayed instead.
+ * response has been sent. If the request must be relayed over HTTP instead, returns the part of its
+ * body that has been read.
  */
 export async function serveJsonCall(
   rpc: Rpc,
@@ -97,10 +92,10 @@ export async function serveJsonCall(
   response: ServerResponse,
   { client, signal }: Omit<Caller, 'token'>,
   clusters: Clusters,
-): Promise<Fallback | null> {
+): Promise<Buffer | null> {
   const body = await readBody(request, MAX_BODY_BYTES, BODY_TIMEOUT_MS)
   const isStream = rpc.requestStream && !ONE_KEEPALIVE.test(body.toString('latin1'))
-  if (!request.readableEnded || isStream) return { bodyStart: body, extraHeaders: [] }
+  if (!request.readableEnded || isStream) return body
 
   const { host = '', authorization: token = '' } = request.headers
   const { 'quorate-request-id': id, 'quorate-min-revision': revision = 0 } = request.headers
@@ -113,9 +108,8 @@ export async function serveJsonCall(
   if (sessions.isCongested) await sessions.drained()
 
   let mayBeApplied = false
-  // The rejection of a retry says nothing about an earlier attempt.
   const fail = (status: Status, call?: SessionCall): null => {
-    sendError(mayBeApplied ? { ...status, isOutcomeUnknown: true } : status, call, rpc, response)
+    sendError(mayBeApplied ? afterUnknownAttempt(status) : status, call, rpc, response)
     return null
   }
   // If the cluster has not accepted a session yet, do not wait and retry. It may still be able to
@@ -127,10 +121,9 @@ export async function serveJsonCall(
     } catch (error) {
       if (error instanceof StatusError && isLoadShedding(error.status.reason))
         return fail(error.status)
+      if (mayBeApplied) return fail(STOPPED)
       // Fall back to the HTTP relay, so that the client gets the cluster's own error.
-      const ageMs = requestId === null ? 0 : attempts.onSend()
-      const extraHeaders: Header[] = ageMs === 0 ? [] : [['Quorate-Request-Age', String(ageMs)]]
-      return { bodyStart: body, extraHeaders }
+      return body
     }
     try {
       await sendResponse(upstream, response, signal)

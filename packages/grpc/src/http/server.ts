@@ -181,11 +181,9 @@ export class HttpServer {
 
     const rpc = this.#usesSessions ? frequentRpcOf(request) : null
     if (rpc === null) return this.#relay(relayedRequest(request, response, connection.client))
-    const fallback = await serveJsonCall(rpc, request, response, connection, this.#clusters)
-    if (fallback === null || socket.destroyed) return
-    const relayed = relayedRequest(request, response, connection.client)
-    const headers = [...relayed.headers, ...fallback.extraHeaders]
-    this.#relay({ ...relayed, headers, bodyStart: fallback.bodyStart })
+    const bodyStart = await serveJsonCall(rpc, request, response, connection, this.#clusters)
+    if (bodyStart === null || socket.destroyed) return
+    this.#relay({ ...relayedRequest(request, response, connection.client), bodyStart })
   }
 
   #onUpgrade(request: IncomingMessage, socket: Socket, head: Buffer): void {
