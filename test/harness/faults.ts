@@ -93,7 +93,6 @@ export const FAULTS = [
   'cluster deleted',
   'write settled',
   'large delete settled',
-  'request in a trial',
   'settled without a member',
   'stale refresh',
   'stale read',

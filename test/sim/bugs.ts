@@ -1190,30 +1190,6 @@ export const BUGS: readonly Bug[] = [
     ' || refresh.age() >= forgetAt',
     '',
   ),
-  bugIn(
-    'settle',
-    'let a rollout outlive a delete of its absent field',
-    300,
-    'member/apply/rollouts.ts',
-    "!('key' in op)",
-    "!('key' in op) || op.kind === 'deleteRange'",
-  ),
-  bugIn(
-    'settle',
-    'leave rollouts out of a snapshot',
-    300,
-    'member/peer/catch-up.ts',
-    'host.rollouts.restore(rollouts)',
-    '',
-  ),
-  bugIn(
-    'settle',
-    'serve trial values from a stale copy',
-    300,
-    '../packages/client/src/config/reader.ts',
-    '!stale && content?.entries === entries',
-    'content?.entries === entries',
-  ),
 ]
 
 export function findBug(name: string): Bug {

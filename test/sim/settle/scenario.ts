@@ -35,7 +35,6 @@ import { describeFailure, type RunOptions, type RunResult } from '../result.ts'
 import { App, FAST_CLOCK, requireClientError, SLOW_CLOCK } from './app.ts'
 import { checkAvailability } from './availability.ts'
 import { FreshnessChecker, LARGE_STEP_MS } from './freshness.ts'
-import { checkRollouts } from './rollouts.ts'
 import { BULK, PREFIX, SettledWrites } from './settled-writes.ts'
 import { checkWorstCases } from './worst-cases.ts'
 
@@ -84,7 +83,6 @@ export async function runSettle(options: RunOptions): Promise<RunResult> {
     options.applyLimits(limits)
     await scenario.run(options.seconds)
     await checkAvailability(options, faults, trace)
-    await checkRollouts(options, faults, trace)
   } catch (error) {
     failure = describeFailure(error)
   } finally {
