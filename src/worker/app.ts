@@ -31,7 +31,7 @@ import type { ClientAddress } from './identity/client-address.ts'
 import { assertedAddress, CLIENT_HEADER, clientAddress } from './identity/client-address.ts'
 import type { AccessContext } from './identity/cloudflare-access.ts'
 import { toEtcdError } from './logging/log.ts'
-import { type EdgeEnv, PATHS, Router } from './routes.ts'
+import { type EdgeEnv, PATHS, type RouteContext, routes } from './routes.ts'
 import { countRequest } from './transport/edge-counts.ts'
 
 /** The part of the Worker's `ctx` that the edge uses. */
@@ -41,18 +41,18 @@ export interface EdgeContext extends Pick<ExecutionContext, 'waitUntil'> {
 
 export class App<E extends EdgeEnv> {
   readonly #ports: EdgePorts<E>
-  readonly #router: Router
+  readonly #pages: Pages
 
   constructor(ports: EdgePorts<E>, pages: Pages = {}) {
     this.#ports = ports
-    this.#router = new Router(pages)
+    this.#pages = pages
   }
 
   /** Never rejects: an exception becomes an error response. */
   async fetch(request: Request, env: E, ctx?: EdgeContext): Promise<Response> {
     const headers = new RequestHeaders(request.headers)
     const trace = new Trace(headers.get('traceparent'))
-    let context: RequestContext<E> | null = null
+    let context: RouteContext | null = null
     let response: Response
     try {
       const assertion = headers.get(CLIENT_HEADER)
@@ -61,7 +61,7 @@ export class App<E extends EdgeEnv> {
       if (result instanceof Response) response = result
       else {
         context = result
-        response = await this.#router.route(context)
+        response = await routes.fetch(request, context)
       }
     } catch (e) {
       response = httpErrorResponse(toEtcdError(e, trace))
@@ -87,7 +87,7 @@ export class App<E extends EdgeEnv> {
     }: Pick<RequestContext<E>, 'request' | 'headers' | 'env' | 'trace'>,
     asserted: ClientAddress | null,
     ctx: EdgeContext | undefined,
-  ): RequestContext<E> | Response {
+  ): RouteContext | Response {
     const { method, url } = request
     const { authority, path } = splitURL(url)
     const incoming = { method, headers, request }
@@ -129,6 +129,7 @@ export class App<E extends EdgeEnv> {
       headers,
       access: ctx?.access,
       path: decodePath(resolved.path),
+      pages: this.#pages,
     }
   }
 }

@@ -10,7 +10,7 @@ import { RequestHeaders } from './http/request-headers.ts'
 import { httpErrorResponse } from './http/response.ts'
 import { decodePath, splitURL } from './http/target.ts'
 import { toEtcdError } from './logging/log.ts'
-import { type EdgeEnv, Router } from './routes.ts'
+import { type EdgeEnv, routes } from './routes.ts'
 
 /**
  * The headers that the gateway sees. An app may forward a visitor's request, so none of them names
@@ -25,8 +25,6 @@ const CALL_HEADERS = [
   'quorate-request-age',
 ]
 
-let router: Router | undefined
-
 /** Serves a request. Never rejects. */
 export async function fetchViaBinding(
   binding: BindingContext<EdgeEnv>,
@@ -34,14 +32,14 @@ export async function fetchViaBinding(
 ): Promise<Response> {
   const trace = new Trace(request.headers.get('traceparent'))
   try {
-    router ??= new Router({})
-    const response = await router.route({
+    const response = await routes.fetch(request, {
       ...requestScope(binding, request.cf, trace),
       signal: request.signal,
       request,
       headers: callHeaders(request.headers),
       access: undefined,
       path: apiPath(request),
+      pages: {},
     })
     return trace.stamp(response)
   } catch (e) {

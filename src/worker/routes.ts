@@ -1,10 +1,11 @@
 /** The edge's HTTP routes. */
 
-import { Hono } from 'hono'
+import type { Handler } from 'hono'
+import { HonoBase } from 'hono/hono-base'
+import { TrieRouter } from 'hono/router/trie-router'
 import { DEFAULT_CLUSTER } from '../cluster/names.ts'
 import type { MemoryEnv } from '../durable/memory.ts'
 import { Code } from '../errors/index.ts'
-import type { Rpc } from '../etcd/generated/rpcs.ts'
 import { RPCS } from '../etcd/generated/rpcs.ts'
 import {
   ETCD_CLUSTER_VERSION,
@@ -61,101 +62,96 @@ interface EnvironmentEnv {
 /** A longer environment name is truncated. */
 const ENVIRONMENT_CHARS = 64
 
-type Context = RequestContext<EdgeEnv>
-type Handler = (context: Context) => Response | Promise<Response>
+/** A request's context. It takes the place of Hono's bindings, so handlers read it as `c.env`. */
+export interface RouteContext extends RequestContext<EdgeEnv> {
+  /** The static files to serve, such as the dashboard. */
+  readonly pages: Pages
+}
 
-const RPCS_BY_PATH = new Map<string, Rpc>(
-  Object.values(RPCS).flatMap((rpc) => rpc.paths.map((path) => [path, rpc] as const)),
+type HonoEnv = { Bindings: RouteContext }
+type Context = RequestContext<EdgeEnv>
+type Serve = (context: Context) => Response | Promise<Response>
+
+export const routes = new HonoBase<HonoEnv>({
+  // Every new isolate builds the router, and Hono's default one takes several times as long.
+  router: new TrieRouter(),
+  // The context's path lacks the prefixes that select a cluster and a member.
+  getPath: (_, options) => options?.env?.path || '/',
+})
+
+for (const rpc of Object.values(RPCS)) {
+  const serve = rpc.responseStream ? postStream : postUnary
+  for (const path of rpc.paths) routes.post(path, (c) => serve(rpc, c.env))
+}
+
+routes.get('/v3/watch', webSocket(watchSocket))
+routes.get('/v3/lease/keepalive', webSocket(keepAliveSocket))
+routes.get('/v3/session', webSocket(sessionSocket))
+
+routes.post('/recover', operation(recover))
+routes.post('/restart', operation(restart))
+routes.post('/restore', operation(restore))
+routes.post('/rotation', operation(adminOnly('POST /rotation', recordRotation)))
+routes.post('/reset-root', operation(adminOnly('POST /reset-root', resetRoot)))
+routes.post('/backup', operation(backupNow))
+routes.post('/upgrade/finalize', operation(finalizeUpgrade))
+
+routes.all('/backups', getOnly(adminOnly('GET /backups', listBackups)))
+routes.all('/backups/clusters', getOnly(adminOnly('GET /backups/clusters', backedUpClusters)))
+routes.all('/clusters', getOnly(adminOnly('GET /clusters', listClusters)))
+routes.all('/events', getOnly(events))
+routes.all('/snapshot', getOnly(snapshotFile))
+routes.all('/upgrade', getOnly(adminOnly('GET /upgrade', upgradeStatus)))
+routes.all('/version', getOnly(version))
+routes.all('/health', getOnly(adminOnly('GET /health', health)))
+routes.all('/metrics', getOnly(adminOnly('GET /metrics', metrics)))
+for (const kind of ['livez', 'readyz'] as const) {
+  routes.all(`/${kind}`, getOnly(check(kind, null)))
+  for (const name of CHECKS[kind]) routes.all(`/${kind}/${name}`, getOnly(check(kind, name)))
+}
+
+// `/clusters/<name>` consists only of a prefix, so its path is empty.
+routes.all('/', ({ env }, next) =>
+  env.path === '' && env.target.member === null ? cluster(untilRotation(env)) : next(),
 )
 
-const SOCKET_ROUTES: Readonly<Record<string, Handler>> = {
-  '/v3/watch': watchSocket,
-  '/v3/lease/keepalive': keepAliveSocket,
-  '/v3/session': sessionSocket,
+routes.notFound((c) => noRoute(c.env))
+routes.onError((e, c) => httpErrorResponse(toEtcdError(e, c.env.trace)))
+
+/** Every path within a cluster that has a route. */
+export const PATHS: ReadonlySet<string> = new Set(
+  routes.routes.map(({ path }) => path).filter((path) => path !== '/'),
+)
+
+/** Returns a handler for WebSocket upgrades, which passes on other requests. */
+function webSocket(serve: Serve): Handler<HonoEnv> {
+  return ({ env }, next) =>
+    env.headers.get('upgrade')?.toLowerCase() === 'websocket' ? serve(env) : next()
 }
 
-const POST_ROUTES: Readonly<Record<string, Handler>> = {
-  '/recover': recover,
-  '/restart': restart,
-  '/restore': restore,
-  '/rotation': adminOnly('POST /rotation', recordRotation),
-  '/reset-root': adminOnly('POST /reset-root', resetRoot),
-  '/backup': backupNow,
-  '/upgrade/finalize': finalizeUpgrade,
+/** Returns a handler for a call outside etcd's API. A rotation of the root password ends it. */
+function operation(serve: Serve): Handler<HonoEnv> {
+  return (c) => serve(untilRotation(c.env))
 }
 
-const GET_ROUTES: Readonly<Record<string, Handler>> = {
-  '/backups': adminOnly('GET /backups', listBackups),
-  '/backups/clusters': adminOnly('GET /backups/clusters', backedUpClusters),
-  '/clusters': adminOnly('GET /clusters', listClusters),
-  '/events': events,
-  '/snapshot': snapshotFile,
-  '/upgrade': adminOnly('GET /upgrade', upgradeStatus),
-  '/version': version,
-  '/health': adminOnly('GET /health', health),
-  '/metrics': adminOnly('GET /metrics', metrics),
-  ...checkRoutes('livez'),
-  ...checkRoutes('readyz'),
-}
-
-/** Every path that has a route. */
-export const PATHS: ReadonlySet<string> = new Set([
-  ...RPCS_BY_PATH.keys(),
-  ...Object.keys({ ...SOCKET_ROUTES, ...POST_ROUTES, ...GET_ROUTES }),
-])
-
-export class Router {
-  /** The context takes the place of Hono's bindings, so that every handler has it. */
-  readonly #hono = new Hono<{ Bindings: Context }>({
-    getPath: (_, options) => (options as { env: Context }).env.path,
-  })
-
-  /** `pages` are static files, such as the dashboard. */
-  constructor(pages: Pages) {
-    const hono = this.#hono
-    for (const [path, serve] of Object.entries(SOCKET_ROUTES))
-      hono.get(path, ({ env }, next) => (isUpgrade(env) ? serve(env) : next()))
-    for (const [path, serve] of Object.entries(POST_ROUTES))
-      hono.post(path, ({ env }) => serve(untilRotation(env)))
-    // Hono treats HEAD like GET, but etcd rejects it.
-    for (const [path, serve] of Object.entries(GET_ROUTES))
-      hono.all(path, ({ env }) =>
-        env.request.method === 'GET' ? serve(untilRotation(env)) : methodNotAllowed(),
-      )
-    hono.notFound(({ env }) => noRoute(env, pages))
-    hono.onError((e, { env }) => httpErrorResponse(toEtcdError(e, env.trace)))
-  }
-
-  /** Serves a request. Rejects with an EtcdError if an RPC fails. */
-  route(context: Context): Response | Promise<Response> {
-    const { request, path, target } = context
-    // Nearly all requests are RPCs, and a map finds those faster than a router.
-    const rpc = request.method === 'POST' ? RPCS_BY_PATH.get(path) : undefined
-    if (rpc?.responseStream) return postStream(rpc, context)
-    if (rpc !== undefined) return postUnary(rpc, context)
-    if (path === '' && target.member === null) return cluster(untilRotation(context))
-    return this.#hono.fetch(request, path === '' ? { ...context, path: '/' } : context)
-  }
-}
-
-function isUpgrade({ headers }: Context): boolean {
-  return headers.get('upgrade')?.toLowerCase() === 'websocket'
+/** Like `operation`, for GET alone. Hono's `get` also serves HEAD, which etcd rejects. */
+function getOnly(serve: Serve): Handler<HonoEnv> {
+  return (c) => (c.req.method === 'GET' ? serve(untilRotation(c.env)) : methodNotAllowed())
 }
 
 /**
  * Serves a static file, or redirects a browser from `/` to the dashboard. Otherwise responds as
  * etcd's gateway and Go's mux do to an unknown route.
  */
-function noRoute({ request, headers, path }: Context, pages: Pages): Response {
+function noRoute({ request, headers, path, pages }: RouteContext): Response {
   if (PATHS.has(path)) return gatewayError(Code.Unimplemented)
   const fullPath = splitURL(request.url).path
   const page = pageResponse(pages, request.method, path, fullPath)
   if (page !== null) return page
-  const isRoot = path === '/' && fullPath.endsWith('/')
   const isBrowser = request.method === 'GET' && headers.get('accept')?.includes('text/html')
   // Use a relative location. It preserves a cluster prefix in the client's URL, and does not expose
   // the member prefix that a member's gRPC proxy adds to the path.
-  if (isRoot && isBrowser && Object.hasOwn(pages, '/ui')) return redirect('./ui')
+  if (path === '/' && isBrowser && Object.hasOwn(pages, '/ui')) return redirect('./ui')
   const { search } = new URL(request.url)
   const clean = cleanPath(fullPath)
   if (clean !== fullPath) return redirect(clean + search)
@@ -188,25 +184,21 @@ async function version(context: Context): Promise<Response> {
 }
 
 /** Restricts a handler to the deployment's admin (admin/authorize.ts). */
-function adminOnly(call: AdminCall, serve: Handler): Handler {
+function adminOnly(call: AdminCall, serve: Serve): Serve {
   return async (context) => {
     const admin = await authorizeAdmin(call, context)
     return admin instanceof Response ? admin : serve(context)
   }
 }
 
-/** Returns the routes of `/livez` or `/readyz` and of each of its checks. */
-function checkRoutes(kind: keyof typeof CHECKS): Record<string, Handler> {
-  const routes: Record<string, Handler> = {}
-  for (const name of [null, ...CHECKS[kind]]) {
-    const serve: Handler = (context) => checks(context, kind, name)
-    routes[name === null ? `/${kind}` : `/${kind}/${name}`] = (context) => {
-      // Anyone may check that the deployment is alive. Other checks are restricted, because they
-      // reveal which clusters and members exist.
-      const { cluster, member } = context.target
-      const isPublic = kind === 'livez' && cluster === DEFAULT_CLUSTER && member === null
-      return isPublic ? serve(context) : adminOnly(`GET /${kind}`, serve)(context)
-    }
+/** Serves one check of `/livez` or `/readyz`, or all of them if `name` is null. */
+function check(kind: keyof typeof CHECKS, name: string | null): Serve {
+  const serve: Serve = (context) => checks(context, kind, name)
+  return (context) => {
+    // Anyone may check that the deployment is alive. Other checks are restricted, because they
+    // reveal which clusters and members exist.
+    const { cluster, member } = context.target
+    const isPublic = kind === 'livez' && cluster === DEFAULT_CLUSTER && member === null
+    return isPublic ? serve(context) : adminOnly(`GET /${kind}`, serve)(context)
   }
-  return routes
 }

@@ -13,7 +13,7 @@ import { withLength } from '../service/truncation.ts'
 import { pause } from '../transport/pause.ts'
 import { JSON_ENCODING, readRequest } from './json.ts'
 
-/** Serves one JSON request. Rejects with an EtcdError, which app.ts turns into a response. */
+/** Serves one JSON request. Rejects with an EtcdError, which routes.ts turns into a response. */
 export async function postUnary(rpc: Rpc, http: RequestContext<GatewayEnv>): Promise<Response> {
   const options = await identifyCaller(http)
   const isEarly = rpc === RPCS.Range && hasSmallBody(http) && isNewApiKey(http, options)
