@@ -10,8 +10,6 @@ import { deletion } from './parts/deletion.ts'
 import { distance } from './parts/distance/index.ts'
 import { growth } from './parts/growth.ts'
 import { neighbors } from './parts/neighbors.ts'
-import { liveRollouts } from './parts/rollout/live.ts'
-import { simulatedRollouts } from './parts/rollout/simulated.ts'
 import { routes } from './parts/routes.ts'
 import { scale } from './parts/scale.ts'
 import { schemas } from './parts/schemas.ts'
@@ -36,8 +34,6 @@ function selectBenchmarks({ parts }: Options): Benchmark[] {
     ...(parts.has('distance') ? [distance] : []),
     ...(parts.has('config') || parts.has('config-model') ? [configModel] : []),
     ...(parts.has('config') ? [config] : []),
-    ...(parts.has('rollout') || parts.has('rollout-model') ? [simulatedRollouts] : []),
-    ...(parts.has('rollout') || parts.has('rollout-live') ? [liveRollouts] : []),
     ...(parts.has('schemas') ? [schemas] : []),
     ...(parts.has('cost') ? [cost] : []),
     ...(parts.has('free-plan') ? [freePlan] : []),

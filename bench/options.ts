@@ -14,9 +14,6 @@ const PARTS = [
   'distance',
   'config',
   'config-model',
-  'rollout',
-  'rollout-model',
-  'rollout-live',
   'schemas',
   'cost',
   'free-plan',
@@ -62,9 +59,6 @@ Benchmarks (default: all except year and scale):
   config     cached reads, settled writes and read replicas, also in outages and in a large fleet
   config-model
              only the steps of config that run on virtual time: a quiet app, slow members, fleets
-  rollout    how often a guarded rollout's verdict is right, and the requests that a change harms
-  rollout-model, rollout-live
-             only its simulated runs, or only its runs in workerd
   schemas    CPU time per put under a schema and under another prefix, compared with no schemas
   cost       billable requests, rows and GB-seconds of typical workloads, on virtual time
   free-plan  the daily usage of small apps, compared with the free plan's limits, on virtual time

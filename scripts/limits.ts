@@ -21,7 +21,7 @@ export interface Limit {
  * src/limits/.
  */
 const SECTIONS: readonly (readonly string[])[] = [
-  ['requests', 'responses', 'maintenance', 'calls', 'sleep', 'schemas', 'rollouts', 'memory'],
+  ['requests', 'responses', 'maintenance', 'calls', 'sleep', 'schemas', 'memory'],
   ['watches', 'sessions'],
   ['clusters', 'snapshots'],
   ['auth'],

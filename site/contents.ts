@@ -31,7 +31,6 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
     pages: [
       'docs/guides/configuration.md',
       'docs/guides/feature-flags.md',
-      'docs/guides/rollouts.md',
       'docs/guides/dashboard.md',
     ],
   },
@@ -86,7 +85,6 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
       'docs/internals/sleep.md',
       'docs/internals/settle.md',
       'docs/internals/schemas.md',
-      'docs/internals/rollouts.md',
       'docs/internals/membership.md',
       'docs/internals/edge.md',
       'docs/internals/memory.md',

@@ -23,15 +23,6 @@ export const FIRST_RELEASE_BY_FORMAT: ReadonlyMap<number, string> = new Map([
   [7, '0.4.0'],
 ])
 
-/** The first cluster format that has rollouts. */
-export const ROLLOUT_FORMAT = 6
-
-/**
- * The first cluster format in which the results of rollouts are outside their prefix, and apply
- * rejects a promotion after an API key of its starter has been revoked.
- */
-export const ROLLOUT_RULES_FORMAT = 7
-
 /** The first cluster format that has fixed leases. */
 export const FIXED_LEASE_FORMAT = 7
 

@@ -40,15 +40,6 @@ export const EXAMPLES: Readonly<Record<string, Body>> = {
   }),
   '/v3/election/resign': (responses) => ({ leader: leaderOf(responses) }),
   '/v3/lease/revoke': { ID: '1234' },
-  '/v3/rollout/start': { prefix: b('sale/'), changes: [{ field: 'limit', value: b('200') }] },
-  '/v3/rollout/get': { prefix: b('sale/') },
-  '/v3/rollout/observe': (responses) => ({
-    ...rolloutOf(responses),
-    step: 1,
-    user: 7,
-    outcome: 'OK',
-  }),
-  '/v3/rollout/end': rolloutOf,
   '/v3/settle': { revision: '2' },
   '/v3/settle/lifetime/get': {},
   '/v3/settle/lifetime/set': { lifetime_ms: 10000 },
@@ -79,9 +70,4 @@ export const EXAMPLES: Readonly<Record<string, Body>> = {
 function leaderOf(responses: Responses): object {
   const { leader } = responses.get('/v3/election/campaign') as unknown as { leader: object }
   return leader
-}
-
-function rolloutOf(responses: Responses): object {
-  const { id } = responses.get('/v3/rollout/start') as unknown as { id: string }
-  return { prefix: b('sale/'), id }
 }

@@ -172,23 +172,6 @@ export const FIXED = {
     Code.FailedPrecondition,
     'quorate: cannot increment a value that is not a decimal 64-bit integer: delete the key, or use another one',
   ],
-  rolloutRunning: [
-    Code.FailedPrecondition,
-    'quorate: a rollout is already running under this prefix: wait for it, or abort it',
-  ],
-  rolloutNotRunning: [Code.FailedPrecondition, 'quorate: this rollout is not running'],
-  rolloutConflict: [
-    Code.FailedPrecondition,
-    'quorate: a field or the schema has changed in the meantime: review the change again',
-  ],
-  tooManyRollouts: [
-    Code.FailedPrecondition,
-    `quorate: a cluster can run ${limits.MAX_ROLLOUTS} rollouts at once, and a user other than root ${limits.MAX_ROLLOUTS_PER_USER}: wait for one, or abort it`,
-  ],
-  reservedKey: [
-    Code.InvalidArgument,
-    'quorate: this key is reserved for the results of rollouts: use another key',
-  ],
   apiKeyExists: [
     Code.FailedPrecondition,
     'quorate: an API key with this name already exists: revoke it, or choose another name',

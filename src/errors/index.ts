@@ -16,7 +16,6 @@ const VARIABLE = [
   'clusterLost',
   'clusterNotCreated',
   'clusterReplacing',
-  'invalidRollout',
   'invalidSchema',
   'invalidValue',
   'jurisdictionChanged',
@@ -246,8 +245,6 @@ export const Errors = {
       `quorate: invalid schema for ${prefix}: ${problem}`,
       'invalidSchema',
     ),
-  invalidRollout: (problem: string): EtcdError =>
-    new EtcdError(Code.InvalidArgument, `quorate: invalid rollout: ${problem}`, 'invalidRollout'),
   notSettled: (problem: string): EtcdError =>
     new EtcdError(Code.Unavailable, `quorate: ${problem}`, 'notSettled'),
   clusterDeleted: (cluster: string): EtcdError =>

@@ -29,17 +29,10 @@ export function decodeCachedCopy(request: Uint8Array): CachedCopy | null {
 /** Appends the extension to an encoded RangeResponse. */
 export function withCacheStatus(
   response: Uint8Array,
-  status: {
-    readonly lifetimeMs: number
-    readonly unchanged: boolean
-    readonly stale: boolean
-    /** An encoded Trial, or empty. */
-    readonly trial: Uint8Array
-  },
+  status: { readonly lifetimeMs: number; readonly unchanged: boolean; readonly stale: boolean },
 ): Uint8Array {
   const w = new ReverseWriter(32)
   const mark = w.mark
-  w.bytes(4, status.trial)
   w.bool(3, status.stale)
   w.bool(2, status.unchanged)
   w.number(1, status.lifetimeMs)

@@ -11,9 +11,7 @@ import type { Header } from './responses.ts'
 
 const encoder = new TextEncoder()
 
-export function decodeHistory(
-  body: Uint8Array,
-): HistoryRequest & { readonly rolloutsOnly: boolean } {
+export function decodeHistory(body: Uint8Array): HistoryRequest {
   const request = decode('HistoryRequest', body)
   return { ...request, maxRevision: clamp(request.maxRevision), limit: clamp(request.limit) }
 }

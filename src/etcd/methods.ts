@@ -20,7 +20,6 @@ import {
   userRoleFields,
 } from './audit-fields.ts'
 import { CACHE_TAG } from './cache.ts'
-import { decode } from './codec.ts'
 
 const Method = quorate.member.Method
 type Method = quorate.member.Method
@@ -37,7 +36,6 @@ type Handler =
   | 'status'
   | 'clusters'
   | 'settle'
-  | 'rollout'
 
 /** Specifies who may make a call while auth is enabled, and where that is checked. */
 type AccessRule =
@@ -63,7 +61,7 @@ type AccessRule =
  * - `local` calls need no quorum, and must not wait for one that is unavailable.
  * - `slow` calls take long by nature.
  * - `ranges` and `localRanges` read many keys. Their responses may be large and have to queue.
- * - `refreshes` of caches, and the reports and polls of `rollouts`, may wait for a freshness check.
+ * - `refreshes` of caches may wait for a freshness check.
  * - `settle` polls wait for a member to catch up.
  * - `keepalives` must not queue behind a flood of other calls, or leases would expire.
  */
@@ -73,7 +71,6 @@ export type Lane =
   | 'local'
   | 'localRanges'
   | 'refreshes'
-  | 'rollouts'
   | 'slow'
   | 'keepalives'
   | 'settle'
@@ -92,8 +89,6 @@ type Flag =
   | 'password'
   /** Any member, including a learner, can serve it, unless the call's lane needs a quorum. */
   | 'anyMember'
-  /** It uses one member's counts, so every edge tries the voters in the same order. */
-  | 'sameMember'
   /** It uses neither keys nor an existing lease, so a binding with a key prefix may call it. */
   | 'keyless'
   /** It is never logged as slow, because it is internal or is expected to block. */
@@ -130,10 +125,6 @@ const METHODS = {
   // A dry run is served locally, with the same permission check.
   [Method.ROLLBACK]: row('keys', 'entry', 'ranges', null),
   [Method.GET_SCHEMA]: row('keys', 'user', 'quorum', null),
-  [Method.START_ROLLOUT]: row('rollout', 'entry', 'quorum', null),
-  [Method.END_ROLLOUT]: row('rollout', 'user', 'quorum', null, 'sameMember'),
-  [Method.GET_ROLLOUT]: row('rollout', 'user', getRolloutLane, null, 'sameMember'),
-  [Method.REPORT_ROLLOUT]: row('rollout', 'body', 'rollouts', null, 'sameMember'),
   [Method.HASH_KV]: row('keys', 'root', 'slow', null, 'safeMode'),
   [Method.PUT]: row('write', 'entry', 'quorum', null),
   [Method.DELETE_RANGE]: row('write', 'entry', 'quorum', null),
@@ -234,7 +225,6 @@ const METHODS = {
   [Method.HOLD]: row(null, null, 'local', null, 'anyMember', 'keyless'),
   // Members propose these for themselves.
   [Method.AUTH_TOKEN_USE]: row(null, null, 'quorum', null),
-  [Method.STEP_ROLLOUT]: row(null, null, 'quorum', null),
   [Method.EXPIRE_REMOVAL]: row(null, null, 'quorum', null),
   [Method.CONFIRM_REMOVAL]: row(null, null, 'quorum', null),
   // Also stands for the methods of a newer release.
@@ -260,10 +250,6 @@ export function hasFlag(method: Method | null | undefined, flag: Flag): boolean 
 /** The check for root needs a quorum, unlike the check of any user's credentials. */
 function admitLane(body: Uint8Array): Lane {
   return body.length > 0 ? 'quorum' : 'local'
-}
-
-function getRolloutLane(body: Uint8Array): Lane {
-  return decode('GetRolloutRequest', body).serializable ? 'rollouts' : 'quorum'
 }
 
 /**

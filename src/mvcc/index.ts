@@ -3,7 +3,6 @@
  * synchronous, and writes run in the caller's transaction.
  */
 export { decodeCursor, encodeCursor } from './model/cursor.ts'
-export { byteString, inSpan, type KeySelection, rolloutKeyName, spanOf } from './model/keys.ts'
 export { HISTORY_ROW_BYTES } from './model/limits.ts'
 export { NO_LINKS } from './model/older-versions.ts'
 export { rangeRequest } from './model/range-defaults.ts'
@@ -47,8 +46,6 @@ export {
 } from './watch/watcher.ts'
 export { type ApplyCost, scannedKeysOf, shapeOf, type WriteShape } from './write/apply-cost.ts'
 export type { Batch } from './write/batch.ts'
-export type { FollowUp } from './write/execute.ts'
 export { COUNTER_BYTES } from './write/increment.ts'
 export type { KeyBounds } from './write/key-bounds.ts'
 export { leafOps } from './write/plan.ts'
-export { RESULT_SPAN } from './write/rollback.ts'

@@ -11,8 +11,6 @@ export interface App {
   readonly files: Readonly<Record<string, string>>
   /** The scripts in package.json, before `quorate init`. */
   readonly scripts: Readonly<Record<string, string>>
-  /** Paths that throw if `config.get()` has the banner `Broken`. Some still respond with 200. */
-  readonly fragile: readonly string[]
   readonly controls?: readonly Control[]
 }
 
@@ -71,13 +69,7 @@ const SVELTEKIT = {
 export const GET = ({ request }) => probe(request)`,
     'src/routes/static/+page.js': 'export const prerender = true',
     'src/routes/static/+page.svelte': '<p>Prerendered</p>',
-    'src/routes/fragile/+page.server.js': `import { config } from '../../../lib/quorate.server.js'
-export async function load() {
-  if ((await config.get()).banner === 'Broken') throw new Error('broken')
-}`,
-    'src/routes/fragile/+page.svelte': '<p>Fragile</p>',
   },
-  fragile: ['/fragile', '/fragile/__data.json'],
 }
 
 export const APPS: Readonly<Record<string, App>> = {
@@ -97,17 +89,10 @@ export default { plugins: [cloudflare({ viteEnvironment: { name: 'ssr' } }), rea
 const handle = createRequestHandler(() => import('virtual:react-router/server-build'), import.meta.env.MODE)
 export default { fetch: (request) => handle(request) }`,
       'app/routes.js': `export default [{ index: true, file: 'routes/home.jsx' },
-  { path: 'probe', file: 'routes/probe.js' }, { path: 'fragile', file: 'routes/fragile.jsx' }]`,
-      'app/routes/fragile.jsx': `import { config } from '../../lib/quorate.server.js'
-export async function loader() {
-  if ((await config.get()).banner === 'Broken') throw new Error('broken')
-  return null
-}
-export default () => <p>Fragile</p>`,
+  { path: 'probe', file: 'routes/probe.js' }]`,
       'app/routes/probe.js': `import { probe } from '../../lib/probe.server.js'
 export const loader = ({ request }) => probe(request)`,
     },
-    fragile: ['/fragile', '/fragile.data'],
   },
   astro: {
     title: 'Astro',
@@ -121,19 +106,7 @@ export default { adapter: cloudflare() }`,
       'src/pages/probe.js': `import { probe } from '../../lib/probe.server.js'
 export const prerender = false
 export const GET = ({ request }) => probe(request)`,
-      'src/pages/fragile.astro': `---
-import Late from '../Late.astro'
-export const prerender = false
----
-<p>Sent first</p><Late />`,
-      'src/Late.astro': `---
-import { config } from '../lib/quorate.server.js'
-await new Promise((resolve) => setTimeout(resolve, 10))
-if ((await config.get()).banner === 'Broken') throw new Error('broken')
----
-<p>Fragile</p>`,
     },
-    fragile: ['/fragile'],
   },
   sveltekit: {
     ...SVELTEKIT,
@@ -148,7 +121,6 @@ import { sveltekit } from '@sveltejs/kit/vite'
 export default { plugins: [sveltekit({ adapter: adapter() })] }`,
           'src/routes/+page.server.js': `import { text } from '../../lib/text.js'
 export const load = () => ({ text })`,
-          'src/routes/fragile/+page.server.js': '',
           'src/routes/+page.svelte': '<script>let { data } = $props()</script>{data.text}',
           'lib/text.js': "import { env } from 'cloudflare:workers'\nexport const text = typeof env",
         },
@@ -178,21 +150,12 @@ export default defineCloudflareConfig()`,
         'export default function Layout({ children }) { return <html><body>{children}</body></html> }',
       'app/probe/route.js': `import { probe } from '../../lib/probe.server.js'
 export const GET = (request) => probe(request)`,
-      'app/fragile/page.jsx': `import { config, withSettings } from '../../lib/quorate.server.js'
-export default function Fragile() {
-  return withSettings(async () => {
-    if ((await config.get()).banner === 'Broken') throw new Error('broken')
-    return <p>Fragile</p>
-  })
-}`,
     },
-    fragile: ['/fragile'],
     controls: [
       {
         title: 'the built Worker of Next.js 16.5',
         files: {
           'next.config.js': 'export default {}',
-          'app/fragile/page.jsx': 'export default () => null',
           'app/page.jsx': `export const dynamic = 'force-dynamic'
 export default function Home() { return <h1>Home</h1> }`,
         },

@@ -111,18 +111,6 @@ async function checkRefresh(project: Project, server: Server): Promise<void> {
   assert.ok(performance.now() - start < LIFETIME_MS, 'the copy expired, so this proves nothing')
 }
 
-/** Checks that a rollout counts every error of `paths` as a failure, whatever its status. */
-async function checkRollout(project: Project, server: Server, paths: readonly string[]) {
-  const cli = await cliFor(project, server)
-  await cli('quorate cache-lifetime 5s')
-  const rollout = cli('quorate config set shop/ banner=Broken --rollout --stages 50 --json', 6)
-  const ended = rollout.catch(() => {}).then(() => true)
-  for (let i = 0; !(await Promise.race([ended, sleep(50)])); i++)
-    for (const path of paths) await server.send(path, { 'cf-connecting-ip': `192.0.2.${i % 256}` })
-  const { trial, control } = JSON.parse(/^\{"state":"aborted".*/m.exec(await rollout)?.[0] ?? '')
-  assert.deepEqual([trial.error_ppm, control.error_ppm ?? 0], [1_000_000, 0])
-}
-
 /** A plain Worker in another folder, with the same binding. */
 function secondApp(project: Project, home: string): Project {
   const second = new Project(temporaryDir('second').path, home)
@@ -191,12 +179,6 @@ function stepsOf(project: Project, app: App, home: string, tarballs: readonly st
       await expectBanner(server, 'Summer sale')
       await checkCalls(server)
       await checkRefresh(project, server)
-      await server.stop()
-      await eventually(isStopped)
-    },
-    async 'aborts a rollout that breaks a page'() {
-      const server = await project.serve(built)
-      await checkRollout(project, server, app.fragile)
       await server.stop()
       await eventually(isStopped)
     },

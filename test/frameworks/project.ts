@@ -126,16 +126,14 @@ export class Project {
     const inspector = command.includes('wrangler dev') ? ' --inspector-port 0' : ''
     const server = this.start(`${command} --port ${port}${inspector}`)
     await server.waitFor(new RegExp(`http://localhost:${port}`))
-    const send = async (path: string, headers: Record<string, string> = {}) => {
-      const signal = AbortSignal.timeout(WAIT_MS)
-      const response = await fetch(`http://localhost:${port}${path}`, { signal, headers })
-      return { status: response.status, text: await response.text() }
-    }
     const get = async (path: string) => {
-      const { status, text } = await send(path)
+      const signal = AbortSignal.timeout(WAIT_MS)
+      const response = await fetch(`http://localhost:${port}${path}`, { signal })
+      const { status } = response
+      const text = await response.text()
       assert.equal(status, 200, `${path}: ${status} ${text.slice(0, 300)}`)
       return text
     }
-    return { ...server, send, get }
+    return { ...server, get }
   }
 }

@@ -45,7 +45,6 @@ const UNINITIALIZED: Inspection = {
   longWork: null,
   checkingCorruption: false,
   isWarm: false,
-  rollouts: '',
   shortLeases: 0,
   alarms: [],
   safeModeIndex: null,
@@ -265,10 +264,6 @@ class LiveInspection implements Inspection {
   }
   get checkingCorruption() {
     return this.engine.corruption.wakeReason() !== null
-  }
-  get rollouts() {
-    const { all } = this.engine.rollouts
-    return JSON.stringify(all.map(({ id, step, position }) => ({ id, step, ...position })))
   }
   get isWarm() {
     return this.engine.deadlines.get('keepWarm') !== null

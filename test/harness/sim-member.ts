@@ -68,8 +68,6 @@ export interface Inspection {
   readonly checkingCorruption: boolean
   /** Whether the member has scheduled an alarm to stay in memory. */
   readonly isWarm: boolean
-  /** The running rollouts and their steps, as JSON. */
-  readonly rollouts: string
   /** The number of leases short enough to expire during a run. */
   readonly shortLeases: number
   /** The active alarms, as `member:type`. */

@@ -27,7 +27,6 @@ const OVERDRAFT = {
   MAX_ROLLBACK_BYTES: Math.max(limits.MAX_REQUEST_BYTES, limits.MAX_ROLLBACK_BYTES),
   // The saved segments hold up to two windows, and a record takes 90 bytes with its spare capacity.
   REQUEST_WINDOW_ENTRIES: 2 * limits.REQUEST_WINDOW_ENTRIES * 90,
-  MAX_ROLLOUT_BYTES: limits.MAX_ROLLOUTS * limits.MAX_ROLLOUT_BYTES,
   // A candidate keeps forwarded writes, and a leader queues appends. No member is both. The last
   // term is for all read replicas together.
   MAX_APPEND_BYTES: Math.max(
@@ -72,7 +71,6 @@ const IN_THE_BUDGET: readonly Name[] = [
   'MAX_PAGE_BYTES',
   'MAX_REQUEST_BYTES',
   'MAX_REVISION_MESSAGE_BYTES',
-  'MAX_TALLY_BYTES',
   'MAX_UNCOMMITTED_BYTES',
   'MAX_WATCH_KEY_BYTES',
   'PAGE_BYTES',

@@ -157,19 +157,6 @@ export async function readCaching(url: string): Promise<Json> {
   return { lifetime_ms, wait_ms, atReplica: kvs.map(formatKv) }
 }
 
-/** Leaves one rollout promoted, and one running. */
-export async function writeRollouts(url: string): Promise<void> {
-  const changes = [{ field: 'on', value: b64('true') }]
-  for (const prefix of ['promoted/', 'running/'])
-    await call(url, '/v3/rollout/start', { prefix: b64(prefix), changes })
-  const { id } = await readRollout(url, 'promoted/')
-  await call(url, '/v3/rollout/end', { prefix: b64('promoted/'), id, promote: true })
-}
-
-export async function readRollout(url: string, prefix: string): Promise<Json> {
-  return (await call<{ rollout: Json }>(url, '/v3/rollout/get', { prefix: b64(prefix) })).rollout
-}
-
 function formatKv({ key, value, create_revision, mod_revision, version, lease }: Json): string {
   const metadata = `create ${create_revision}, mod ${mod_revision}, version ${version}`
   return `${formatBytes(key)} = ${formatBytes(value)} (${metadata}, lease ${lease ?? 0})`

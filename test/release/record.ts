@@ -17,7 +17,6 @@ import {
   readContents,
   readOrigins,
   writeContents,
-  writeRollouts,
 } from './contents.ts'
 import { extractCommit, filesOf, type Release, startCommit } from './releases.ts'
 
@@ -59,9 +58,6 @@ async function runRelease(): Promise<{ format: number; recording: Recording }> {
     )
     await call(tenant, '/v3/auth/enable')
     recording.tenant = { members, contents: await eventually(() => readContents(tenant)), apiKey }
-    // A rollout ends at its deadline, so this cluster has no fixed contents to record.
-    await call(url, '/clusters/rollouts')
-    await writeRollouts(`${url}/clusters/rollouts`)
     recording.default.origins = await readOrigins(url)
     await call(url, '/v3/cluster/member/add', { peerURLs: [replicaPeerURL('oc')], isLearner: true })
     await call(url, '/v3/settle/lifetime/set', { lifetime_ms: 7000 })

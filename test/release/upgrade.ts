@@ -18,7 +18,6 @@ import { checkHistoryAfterFinalize, writeOldValue } from './history.ts'
 import { checkIncrements } from './increments.ts'
 import { checkFixedLeases } from './leases.ts'
 import { recordedReleases } from './releases.ts'
-import { endRollouts, listResults, promoteRollout, startRollout } from './rollouts.ts'
 import { Workload } from './workload.ts'
 
 /** The output of `quorate upgrade status --json`. */
@@ -64,9 +63,6 @@ await step('old release', async () => {
   await createCluster('created-by-old')
   oldPlacement = await readPlacement('default')
   oldRevision = await writeOldValue(historyUrl())
-  await startRollout(historyUrl(), 'spanning/')
-  await promoteRollout(historyUrl(), 'spanning/', old.format)
-  await startRollout(historyUrl(), 'spanning/')
   await checkPhase('finalized', 'old')
 })
 await step('new edge, old members', async () => {
@@ -115,10 +111,6 @@ await step('a value from the old release can be restored', async () => {
 await step('an API key can be created', async () => {
   await call(historyUrl(), '/v3/auth/user/add', { name: 'ci', options: { no_password: true } })
   await eventually(createApiKey)
-})
-await step('a rollout from the old release is promoted, and both results are listed', async () => {
-  await promoteRollout(historyUrl(), 'spanning/', deployment.builds.new.format)
-  assert.deepEqual(await listResults(historyUrl(), 'spanning/'), ['PROMOTED', 'PROMOTED'])
 })
 await step('old code rejects the finalized data', async () => {
   await deployment.deploy(everywhere('old'))
@@ -186,7 +178,6 @@ async function readPlacement(cluster: string): Promise<string> {
 /** Checks the workload and the status. `formatOf` is the version whose format must be in use. */
 async function checkPhase(state: string, formatOf: 'old' | 'new'): Promise<void> {
   const { builds, layout } = deployment
-  await endRollouts(historyUrl(), builds[formatOf].format)
   await checkFixedLeases(historyUrl(), builds[formatOf].format)
   await checkIncrements(deployment, historyUrl(), builds[formatOf].format)
   await workload.checkPhase(namedClusters)

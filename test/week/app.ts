@@ -55,11 +55,9 @@ function install(dir: string): void {
   mkdirSync(client, { recursive: true })
   for (const name of ['hono', 'zod'])
     symlinkSync(join(root, 'node_modules', name), join(dir, 'node_modules', name))
-  for (const name of ['index', 'hono']) {
-    const source = JSON.stringify(join(root, `packages/client/src/${name}.ts`))
-    writeFileSync(join(client, `${name}.js`), `export * from ${source}`)
-  }
-  const exports = { '.': './index.js', './hono': './hono.js' }
+  const source = JSON.stringify(join(root, 'packages/client/src/index.ts'))
+  writeFileSync(join(client, 'index.js'), `export * from ${source}`)
+  const exports = './index.js'
   writeFileSync(join(client, 'package.json'), JSON.stringify({ type: 'module', exports }))
   writeFileSync(join(dir, 'package.json'), JSON.stringify({ type: 'module' }))
 }

@@ -1,13 +1,11 @@
 /** What happens in a week. The events of a track run in random order, and the tracks overlap. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import * as rpc from '@quorate/client/rpc'
-import { rollOutFields } from '../../packages/ui/src/config/save.ts'
+import { saveFields } from '../../packages/ui/src/config/save.ts'
 import type { Prng } from '../harness/prng.ts'
 import type { Version } from './app.ts'
 import { MEMBERS } from './deployment.ts'
 import { compaction, fault, restart } from './faults.ts'
-import { TRIAL_PERCENT } from './judge.ts'
 import { attack, TYPOS } from './mistakes.ts'
 import type { Week } from './week.ts'
 
@@ -21,7 +19,7 @@ interface Track {
 
 export const TRACKS: readonly Track[] = [
   { pauseMs: 15_000, events: { 'kill switch': killSwitch, 'push from CI': pushFromCi } },
-  { pauseMs: 3000, events: { 'good rollout': goodRollout, 'bad rollout': badRollout } },
+  { pauseMs: 30_000, events: { 'save in the dashboard': saveInDashboard } },
   { pauseMs: 12_000, events: { 'stalled member': stall, outage, overload, restart } },
   {
     pauseMs: 4000,
@@ -29,13 +27,10 @@ export const TRACKS: readonly Track[] = [
   },
 ]
 
-const prefix = Buffer.from('shop/')
 /** The documented bound on the time that a write takes to settle, in milliseconds. */
 const MAX_SETTLE_MS = 40_000
-/** How long a good rollout runs before Ann loses patience and promotes it, in milliseconds. */
-const PROMOTE_AFTER_MS = 60_000
-/** Mallory may change the banner, and a rollout may be running. */
-const PUSH = 'config push shop/ git.json --yes --settle --keep-rollout --overwrite banner'
+/** Mallory may change the banner. */
+const PUSH = 'config push shop/ git.json --yes --settle --overwrite banner'
 
 /** Publishes the schema and pushes the first values, which differ from the app's fallback. */
 export async function firstRelease(week: Week): Promise<void> {
@@ -80,77 +75,24 @@ async function killSwitch(week: Week): Promise<void> {
   await set(true)
 }
 
-/** A busy machine can make the cluster abort it, which is no harm to a visitor. */
-async function goodRollout(week: Week, prng: Prng): Promise<void> {
-  week.intend({ currency: 'EUR' })
-  const id = await startRollout(week, prng, 'EUR', 50, 1)
-  const start = week.now()
-  const { state, revision } = await untilEnded(week, id, async () => {
-    if (week.now() - start > PROMOTE_AFTER_MS) await week.quorate('ann', 'config promote shop/')
+/** Ann changes the currency, and then copies it to the file. No push may undo it meanwhile. */
+async function saveInDashboard(week: Week): Promise<void> {
+  const { ann } = week.deployment.clients
+  const onSettled = week.intend({ currency: 'EUR' })
+  const saved = await retry(week, 'a save', async () => {
+    const revision = (await ann.get('shop/currency'))?.revision ?? 0n
+    return saveFields(ann, 'shop/', [{ name: 'currency', text: '"EUR"', revision }], 'Use euros')
   })
-  if (state === 'PROMOTED') week.file.currency = 'EUR'
-  const onSettled = week.intend({ currency: week.file.currency })
-  await settle(week, revision)
+  week.file.currency = 'EUR'
+  await retry(week, 'settling', () => ann.settle(saved))
   onSettled()
 }
 
-/** The schema accepts this currency, but the page throws. Only the cluster ends the rollout. */
-async function badRollout(week: Week, prng: Prng): Promise<void> {
-  const trial = { start: week.now(), end: Number.POSITIVE_INFINITY }
-  week.history.trials.push(trial)
-  const id = await startRollout(week, prng, 'EURO', TRIAL_PERCENT, 300)
-  const { revision } = await untilEnded(week, id)
-  trial.end = week.now() + MAX_SETTLE_MS
-  await settle(week, revision)
-  trial.end = Math.min(trial.end, week.now())
-  week.log('settled: the end of the bad rollout')
-  if (!week.history.visits.some(({ result }) => typeof result === 'string'))
-    throw new Error('never happened: a failure in the trial')
-}
-
-/** Starts a rollout with one stage, from the CLI or the dashboard. Returns its ID. */
-async function startRollout(week: Week, prng: Prng, value: string, percent: number, bake: number) {
-  const { ann } = week.deployment.clients
-  const fromDashboard = async () => {
-    week.log(`dashboard: roll out currency=${value}`)
-    const revision = (await ann.get('shop/currency'))?.revision ?? 0n
-    const fields = [{ name: 'currency', text: JSON.stringify(value), revision }]
-    await rollOutFields(ann, prefix, fields, { stages: [percent], bake_seconds: bake })
-  }
-  const flags = `--rollout --stages ${percent} --bake ${bake}s --detach`
-  const fromCli = () => week.quorate('ann', `config set shop/ currency=${value} ${flags}`)
-  const start = prng.pick([fromDashboard, fromCli])
-  const earlier = (await getRollout(week))?.id
-  return week.until('the start of a rollout', async () => {
-    // An attempt that fails may still have started it.
-    await start().catch((error) => week.log(`dashboard: ${error}`))
-    const id = (await getRollout(week))?.id
-    return id === earlier ? undefined : id
-  })
-}
-
-async function getRollout(week: Week): Promise<rpc.Rollout | undefined> {
-  const get = () => week.deployment.clients.ann.call(rpc.GetRollout, { prefix })
-  return (await retry(week, 'a rollout status', get)).rollout
-}
-
-async function untilEnded(week: Week, id: bigint, whileRunning?: () => Promise<void>) {
-  const ended = await week.until(`the end of rollout ${id}`, async () => {
-    await week.sleep(1000)
-    const rollout = await getRollout(week)
-    if (rollout?.state !== 'RUNNING') return rollout
-    await whileRunning?.()
-    return undefined
-  })
-  week.log(`rollout ${ended.state} at ${ended.percent}%: ${ended.reason}`)
-  return ended
-}
-
-function settle(week: Week, revision: bigint) {
-  return retry(week, 'settling', () => week.deployment.clients.ann.settle(revision))
-}
-
-function retry<T extends object>(week: Week, what: string, call: () => Promise<T>): Promise<T> {
+function retry<T extends object | bigint>(
+  week: Week,
+  what: string,
+  call: () => Promise<T>,
+): Promise<T> {
   return week.until(what, () => call().catch((error) => void week.log(`${what}: ${error}`)))
 }
 

@@ -3,13 +3,6 @@ import type { Page } from './app.ts'
 
 /** How long a majority must have answered refreshes in time before no page may be stale. */
 export const HEALTHY_MS = 10_000
-/** The share of users that a bad rollout is tried on. */
-export const TRIAL_PERCENT = 20
-export const USERS = 200
-/** Users are assigned by a hash, so this allows five standard deviations more than their share. */
-const MAX_HARMED_USERS = Math.ceil(
-  (USERS * TRIAL_PERCENT + 5 * Math.sqrt(USERS * TRIAL_PERCENT * (100 - TRIAL_PERCENT))) / 100,
-)
 
 export const VISITORS = ['busy', 'quiet', 'new'] as const
 export type Visitor = (typeof VISITORS)[number]
@@ -22,7 +15,6 @@ export interface Span {
 export interface Visit extends Span {
   readonly visitor: Visitor
   readonly isolate: string
-  readonly user: number
   /** The page, or a description of the failure. */
   readonly result: Page | string
 }
@@ -38,8 +30,6 @@ export class History {
   readonly visits: Visit[] = []
   /** The intended changes of each part of the page, in order. Typos and attacks are not changes. */
   readonly changes: Record<keyof Page, Change[]> = { checkout: [], discount: [], currency: [] }
-  /** Each lasts from the start of a bad rollout until its end has settled. */
-  readonly trials: Span[] = []
   /** For each member, the periods in which it answered every probe in time. */
   readonly answered = new Map<string, Span[]>()
 
@@ -71,15 +61,10 @@ export class History {
 
   /** Returns the visits that break a rule, each with the reason. */
   violations(): { readonly visit: Visit; readonly reason: string }[] {
-    const harmed = new Map(this.trials.map((trial) => [trial, new Set<number>()]))
     return this.visits.flatMap((visit) => {
       const { result } = visit
       if (typeof result !== 'string') return this.#wrongParts(visit, result)
-      const trial = this.trials.find(({ start, end }) => start < visit.end && visit.start < end)
-      const users = trial && harmed.get(trial)?.add(visit.user)
-      if (!users) return { visit, reason: `failed outside a trial: ${result}` }
-      const reason = `a trial on ${TRIAL_PERCENT}% failed ${users.size} of ${USERS} users`
-      return users.size > MAX_HARMED_USERS ? { visit, reason } : []
+      return { visit, reason: `failed: ${result}` }
     })
   }
 

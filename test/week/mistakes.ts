@@ -37,7 +37,7 @@ export const TYPOS: Readonly<Record<string, Event>> = {
   ),
   'typo in push': inCli((week, field, text) => {
     const file = fileOf(week, { ...week.file, [field]: parsed(text) })
-    return week.quorate('ci', `config push shop/ ${file} --yes --keep-rollout --overwrite banner`)
+    return week.quorate('ci', `config push shop/ ${file} --yes --overwrite banner`)
   }),
   'typos in config.set': inCalls(async ({ deployment }, field, text) => {
     const { shop } = await import(join(deployment.dir, 'v1/quorate.config.ts'))
@@ -111,33 +111,17 @@ function fileOf({ deployment }: Week, values: object): string {
   return '../typo.json'
 }
 
-const prefix = Buffer.from('shop/')
 const FLOOD_CALLS = 200
 
 /** Mallory may write `blog/` and the shop's banner, and nothing else. */
 const ATTACKS: Readonly<Record<string, (q: Client, week: Week) => Promise<unknown>>> = {
-  put: (q) => q.put('shop/currency', '"EURO"'),
+  put: (q) => q.put('shop/currency', '"GBP"'),
   delete: (q) => q.delete({ prefix: 'shop/' }),
   'transaction with her own key': (q) =>
     q.txn().then(op.put('shop/banner', '"Hi"'), op.delete('shop/checkout')).commit(),
   rollback: async (q) => q.rollback({ prefix: 'shop/' }, (await q.put('blog/a', '')).revision - 1n),
   schema: (q) => q.delete('_quorate/schemas/shop/'),
   'push record': (q) => q.delete('_quorate/pushes/shop/'),
-  'forged result': (q) => q.put('_quorate/rollouts/shop/', '{}'),
-  'rollout that hides a write': (q) => {
-    const companion = { key: Buffer.from('shop/banner'), value: Buffer.from('"Hi"') }
-    const changes = [{ field: 'title' }]
-    return q.call(rpc.StartRollout, { prefix: Buffer.from('blog/'), changes, companion })
-  },
-  rollout: (q) => {
-    const value = Buffer.from('"EURO"')
-    const changes = ['banner', 'currency'].map((field) => ({ field, value }))
-    return q.call(rpc.StartRollout, { prefix, changes, stages: [50] })
-  },
-  async promotion(q, { deployment }) {
-    const { rollout } = await deployment.clients.ann.call(rpc.GetRollout, { prefix })
-    return q.call(rpc.EndRollout, { prefix, id: rollout?.id, promote: true })
-  },
   async 'lease on the kill switch'(q) {
     const { ID: lease } = await q.call(rpc.LeaseGrant, { TTL: 2n })
     return q.call(rpc.Put, { key: Buffer.from('shop/checkout'), lease, ignore_value: true })

@@ -11,15 +11,14 @@ export function shopScenario(week: Week): Scenario {
     run: week,
     live: (seed) => Promise.race([live(week, seed), keepVisiting(week, seed)]),
     violations: () =>
-      history.violations().map(({ visit: { start, end, isolate, user }, reason }) => ({
+      history.violations().map(({ visit: { start, end, isolate }, reason }) => ({
         at: start,
-        text: `user ${user} at ${isolate}, after ${Math.round(end - start)} ms, ${reason}`,
+        text: `a visit to ${isolate}, after ${Math.round(end - start)} ms, ${reason}`,
       })),
     counts: () => [
       `${history.visits.length} visits`,
       `${history.judged(true).length} had to be open`,
       `${history.judged(false).length} paused`,
-      `${history.visits.filter(({ result }) => typeof result === 'string').length} failed in the trial`,
     ],
   }
 }

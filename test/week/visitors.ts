@@ -2,7 +2,7 @@
 import { Prng } from '../harness/prng.ts'
 import { type Page, readPage } from './app.ts'
 import { MEMBERS } from './deployment.ts'
-import { type Span, USERS, type Visitor } from './judge.ts'
+import type { Span, Visitor } from './judge.ts'
 import type { Week } from './week.ts'
 
 interface Traffic {
@@ -37,7 +37,7 @@ export function keepVisiting(week: Week, seed: bigint): Promise<unknown> {
       for (let n = 0; ; n++) {
         const { version, deploys } = week.app
         const isolate = `${version}/${kind}-${kind === 'new' ? n : `${deploys}.${i % isolates}`}`
-        await visit(week, kind as Visitor, isolate, prng.int(USERS))
+        await visit(week, kind as Visitor, isolate)
         await week.sleep(prng.between(...gap))
       }
     }),
@@ -45,9 +45,9 @@ export function keepVisiting(week: Week, seed: bigint): Promise<unknown> {
   return Promise.all([...loops, ...MEMBERS.map((member) => keepProbing(week, member))])
 }
 
-async function visit(week: Week, visitor: Visitor, isolate: string, user: number): Promise<void> {
+async function visit(week: Week, visitor: Visitor, isolate: string): Promise<void> {
   const start = week.now()
-  const headers = { isolate, cookie: `user=${user}`, 'cf-connecting-ip': `192.0.2.${user}` }
+  const headers = { isolate }
   let result: Page | string
   try {
     const signal = AbortSignal.timeout(VISIT_TIMEOUT_MS)
@@ -58,7 +58,7 @@ async function visit(week: Week, visitor: Visitor, isolate: string, user: number
     result = `${error} ${(error as Error).cause ?? ''}`
   }
   if (!week.signal.aborted)
-    week.history.visits.push({ visitor, isolate, user, start, end: week.now(), result })
+    week.history.visits.push({ visitor, isolate, start, end: week.now(), result })
 }
 
 /** Any delay counts against the member, also one in this process or in the app's. */

@@ -6,7 +6,7 @@ import { warn } from './output/terminal.ts'
 import { hasReason } from './reason.ts'
 import { CORRUPT, NO_SPACE } from './runbooks.ts'
 
-/** The same exit codes as etcdctl's, and those of rollouts. */
+/** The same exit codes as etcdctl's. */
 export const EXIT = {
   success: 0,
   error: 1,
@@ -16,13 +16,6 @@ export const EXIT = {
   /** An unsupported value for a flag. */
   badFeature: 4,
   unhealthy: 5,
-  rolloutAborted: 6,
-  /** An abort came too late. */
-  alreadyPromoted: 7,
-  /** A rollout has ended, but some readers may not know that yet. */
-  notSettled: 8,
-  /** The command has not seen the rollout end. */
-  rolloutUnknown: 9,
   badArguments: 128,
 } as const
 

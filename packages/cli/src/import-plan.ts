@@ -1,7 +1,6 @@
 /**
  * Plans and applies an import. As in a rollback, a key with a lease belongs to the lease's holder,
- * so an import never overwrites or deletes it. Neither does it touch the keys of rollouts. The
- * client must not have a prefix of its own.
+ * so an import never overwrites or deletes it. The client must not have a prefix of its own.
  */
 import { type Client, type Entry, op } from '@quorate/client'
 import { ImportError, type Item, MAX_TXN_OPS } from '@quorate/client/internal'
@@ -9,7 +8,6 @@ import { Txn } from '@quorate/client/rpc'
 import { addName, encodeKey } from './files/items.ts'
 import { readPages } from './pages.ts'
 import { hasReason } from './reason.ts'
-import { isReserved } from './rollout/state.ts'
 
 /** Less than etcd's default limit on the size of a request. */
 const MAX_TXN_BYTES = 1_000_000
@@ -53,9 +51,7 @@ export async function planImport(
   options: PlanOptions,
 ): Promise<ImportPlan> {
   if (options.delete) checkDelete(Buffer.from(prefix).toString(), items, options)
-  const puts = items
-    .map((item) => ({ key: Buffer.concat([prefix, item.key]), item }))
-    .filter(({ key }) => !isReserved(key))
+  const puts = items.map((item) => ({ key: Buffer.concat([prefix, item.key]), item }))
   const names = new Set<string>()
   for (const { key } of puts) addName(names, encodeKey(key))
   const plan = { changes: [] as ImportChange[], unchanged: 0, skipped: [] as Uint8Array[] }
@@ -76,8 +72,7 @@ export async function planImport(
   // A keys-only read would omit the leases.
   for await (const page of options.delete ? readPages(client, prefix) : [])
     for (const entry of page)
-      if (!names.has(encodeKey(entry.keyBytes)) && !isReserved(entry.keyBytes))
-        await add(entry.keyBytes.slice(), null, entry)
+      if (!names.has(encodeKey(entry.keyBytes))) await add(entry.keyBytes.slice(), null, entry)
   return plan
 }
 

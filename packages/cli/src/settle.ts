@@ -34,7 +34,6 @@ export async function settleIfRequested(
 export async function settleWithProgress(
   client: Client,
   revision: bigint,
-  signal?: AbortSignal,
 ): Promise<SettleResult & { readonly summary: string }> {
   let reported: string | undefined
   const onProgress = ({ members, remainingMs }: SettleProgress): void => {
@@ -45,7 +44,7 @@ export async function settleWithProgress(
     if (missing !== '') warn(`Not confirmed by ${missing}. ${wait} for older data to expire.\n`)
     else if (remainingMs > 0) warn(`Confirmed by every member. ${wait} for caches to expire.\n`)
   }
-  const { unconfirmed } = await client.settle(revision, { onProgress, signal })
+  const { unconfirmed } = await client.settle(revision, { onProgress })
   const without =
     unconfirmed.length > 0 ? `, without confirmation from ${unconfirmed.join(', ')}` : ''
   return { unconfirmed, summary: `settled revision ${revision}${without}\n` }

@@ -31,7 +31,7 @@ const OFFLINE = [
 const SELF_TARGETED = ['login', 'deploy', 'doctor', 'verify', 'config publish']
 /** These commands only read. Every other command names its target, so a new one cannot forget. */
 const READ_ONLY =
-  /^(watch|ls|tail|export|settle|version|doctor|endpoint \w+|snapshot (save|status)|config (pull|diff|rollout)|(\S+ )?(get|list|status|history|timetolive))$/
+  /^(watch|ls|tail|export|settle|version|doctor|endpoint \w+|snapshot (save|status)|config (pull|diff)|(\S+ )?(get|list|status|history|timetolive))$/
 
 /** Runs before every command. */
 export async function beforeCommand(command: Command): Promise<void> {

@@ -6,8 +6,8 @@ import { Readable } from 'node:stream'
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { leafCommands } from '../scripts/docs.ts'
 import { allLogins, loginPath } from '../src/logins.ts'
+import { suggest } from '../src/output/shell.ts'
 import { programWith } from '../src/program.ts'
-import { howToContinue } from '../src/rollout/follow.ts'
 import { beforeCommand } from '../src/target.ts'
 import { quorate, serve } from './run.ts'
 
@@ -202,9 +202,9 @@ test.each([
 test('a suggested command has the same target as the one that ran', async () => {
   await logIn((await server()).url, 'prod')
   await run('get a --env prod --cluster-name eu')
-  expect(howToContinue('shop/')).toMatch(/config abort shop\/ --env prod --cluster-name eu$/)
+  expect(suggest('config get shop/')).toMatch(/config get shop\/ --env prod --cluster-name eu$/)
   await run(`get a --endpoints ${(await server()).url}`)
-  expect(howToContinue('shop/')).toMatch(/config abort shop\/$/)
+  expect(suggest('config get shop/')).toMatch(/config get shop\/$/)
 })
 
 test('a user who changes their own password keeps a working login', async () => {
@@ -243,7 +243,7 @@ test('only these commands do not name their target before they start', async () 
   const offline = 'create, dev, fault, init, etcd, logout, completion, snapshot status'
   const selfTargeted = 'login, deploy, doctor, verify, config publish'
   const reads = `get, watch, ls, tail, history, export, settle, version, config get, config history,
-    config rollout, config pull, config diff, lease timetolive, lease list, clusters list,
+    config pull, config diff, lease timetolive, lease list, clusters list,
     member list, replicas list, endpoint health, endpoint status, endpoint hashkv, alarm list,
     upgrade status, snapshot save, auth status, user get, user list, role get, role list,
     api-key list`

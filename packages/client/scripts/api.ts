@@ -26,11 +26,6 @@ This page lists every export of \`@quorate/client\`. In the examples, \`q\` is a
 <!-- Generated from the doc comments in packages/client/src by \`npm run generate\`. Do not edit. -->
 `
 
-const HONO_HEADER = `# Hono API
-
-The exports of \`@quorate/client/hono\`.
-`
-
 const TESTING_HEADER = `# Testing API
 
 The exports of \`@quorate/client/testing\`. For an introduction, see the
@@ -49,19 +44,12 @@ export function generate(dist: string): string {
     const first = found.filter(({ name }) => /^(connect|Client)$/.test(name)).reverse()
     return [...new Set([...first, ...found])].map(section)
   }
-  return [
-    HEADER,
-    ...page('index'),
-    HONO_HEADER,
-    ...page('hono'),
-    TESTING_HEADER,
-    ...page('testing/index'),
-  ].join('\n')
+  return [HEADER, ...page('index'), TESTING_HEADER, ...page('testing/index')].join('\n')
 }
 
 /** Returns the names of the functions and methods that have no example. */
 export function withoutExample(dist: string): string[] {
-  return ['index', 'hono', 'testing/index'].flatMap((file) =>
+  return ['index', 'testing/index'].flatMap((file) =>
     exportsOf(dist, file).flatMap((item) =>
       (isClass(item) ? membersOf(item) : [item])
         .filter(({ code, doc }) => isFunction(code) && !doc.includes('```ts'))

@@ -118,12 +118,3 @@ test.each([
   await grant()
   expect([await a(), await b()]).toEqual([2, 2])
 })
-
-test("a rejected reader does not get the values of another client's run", async () => {
-  const { root, newIsolate, revoke } = await setUp()
-  const read = newIsolate()
-  await read()
-  await revoke()
-  await root.put('app/n', '2')
-  expect(await root.config(APP).run('ann', read)).toBe('1 PERMISSION_DENIED')
-})

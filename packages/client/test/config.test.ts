@@ -390,16 +390,13 @@ describe('set with a function', () => {
     expect(await stored()).toEqual({ 'app/limit': '10' })
   })
 
-  test('writes the fields that it passes on as they were, but not those of a newer app', async () => {
+  test('does not write the fields that it passes on, including those of a newer app', async () => {
     const { config, other } = setUp(APP)
     await other.put('app/rateLimit', '5.0')
     await other.put('app/newer', '1')
     await config.set((current) => ({ ...(current as object), checkout: false }))
     const [latest] = (await config.history()).revisions
-    expect(latest?.changes.map(({ key, entry }) => `${key}=${entry?.text()}`)).toEqual([
-      'rateLimit=5.0',
-      'checkout=false',
-    ])
+    expect(latest?.changes.map(({ key }) => key)).toEqual(['checkout'])
   })
 
   test('fails instead of rounding an integer that it passes on', async () => {

@@ -27,7 +27,7 @@ const FLAGD_OPTIONS = { disableDynamicCodeGeneration: true }
 /**
  * Evaluates the flags of a configuration whose entries have `flagSchema`, from memory.
  *
- * Inside `config.run`, it evaluates that request's flags, and so takes part in guarded rollouts.
+ * Each evaluation reads the current flags, so two in one request may see different revisions.
  *
  * The provider does no I/O until the first evaluation, so you can register it at module scope.
  * Its status is that of the latest evaluation: `READY`, `STALE`, or `ERROR` if the read failed.
@@ -43,8 +43,8 @@ export class QuorateProvider implements Provider {
   readonly events = new OpenFeatureEventEmitter()
   readonly #config: FlagSource
   #lastEvent = ProviderEvents.Ready
-  /** For each flag, its last two values and their evaluators. A rollout serves two at once. */
-  readonly #parsed = new Map<string, { value: unknown; evaluator: FlagdCore }[]>()
+  /** For each flag, its last value and that value's evaluator. */
+  readonly #parsed = new Map<string, { value: unknown; evaluator: FlagdCore }>()
   /** The flags for which `#parsed` was last cleared of deleted ones. */
   #prunedFor: Flags | undefined
 
@@ -116,15 +116,14 @@ export class QuorateProvider implements Provider {
 
   /** Parses a flag on first use. The client keeps a value's identity until its key changes. */
   #evaluatorOf(flags: Flags, key: string, value: unknown, logger: Logger): FlagdCore {
-    const recent = this.#parsed.get(key) ?? []
-    const known = recent.find((parsed) => parsed.value === value)
-    if (known) return known.evaluator
+    const known = this.#parsed.get(key)
+    if (known && known.value === value) return known.evaluator
     if (this.#prunedFor !== flags)
       for (const name of this.#parsed.keys())
         if (!Object.hasOwn(flags, name)) this.#parsed.delete(name)
     this.#prunedFor = flags
     const evaluator = parse(key, value, logger)
-    this.#parsed.set(key, [{ value, evaluator }, ...recent.slice(0, 1)])
+    this.#parsed.set(key, { value, evaluator })
     return evaluator
   }
 

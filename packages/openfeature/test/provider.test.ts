@@ -81,7 +81,7 @@ test('evaluates targeting rules, and returns the default value for a disabled fl
   })
 })
 
-test('a percentage rollout is stable for each user, and is evaluated from memory', async () => {
+test('a percentage flag is stable for each user, and is evaluated from memory', async () => {
   stopClock()
   const targeting = {
     fractional: [
@@ -89,14 +89,14 @@ test('a percentage rollout is stable for each user, and is evaluated from memory
       ['off', 75],
     ],
   }
-  const { client, network } = await setUp({ rollout: { ...ON_OFF, targeting } })
+  const { client, network } = await setUp({ beta: { ...ON_OFF, targeting } })
   expect(network.calls).toBe(0)
-  await client.getBooleanValue('rollout', false)
+  await client.getBooleanValue('beta', false)
   const { calls } = network
   const evaluate = () =>
     Promise.all(
       Array.from({ length: 1000 }, (_, i) =>
-        client.getBooleanValue('rollout', false, { targetingKey: `user-${i}` }),
+        client.getBooleanValue('beta', false, { targetingKey: `user-${i}` }),
       ),
     )
   const values = await evaluate()
@@ -105,7 +105,7 @@ test('a percentage rollout is stable for each user, and is evaluated from memory
   expect(network.calls).toBe(calls)
 })
 
-// If an upgrade of flagd-core fails this test, it would move users within every running rollout.
+// If an upgrade of flagd-core fails this test, it would move users within every percentage flag.
 // Do not record new buckets without a major release that says so.
 test.each([
   ['user-', '6951323932989419191310953578262785506109'],

@@ -15,7 +15,6 @@ import { shop } from '../../cli/template/common/quorate.config.ts'
 import values from '../../cli/template/common/shop.json' with { type: 'json' }
 import { createApp } from '../../cli/template/common/src/app.ts'
 import { killMember } from '../test/integration/faults.ts'
-import { reachStage, report } from '../test/integration/traffic.ts'
 
 const PASSWORD = 'the password of all users'
 const CLUSTER = ['--regions', 'weur,enam,apac', '--replicas', 'oc', '--rtt', 'world:weur']
@@ -41,16 +40,7 @@ const ROOT_PAGES = [
   ['access', '/ui#/access', 'deploy-bot'],
   ['operations', '/ui#/operations', 'user grant role'],
 ] as const
-const IN_DOCS: readonly string[] = [
-  'config',
-  'keys',
-  'changes',
-  'rollout',
-  'shop',
-  'typo',
-  'region-down',
-  'aborted',
-]
+const IN_DOCS: readonly string[] = ['config', 'keys', 'changes', 'shop', 'typo', 'region-down']
 
 const SCHEMAS = {
   'shop/': z.object({
@@ -135,45 +125,17 @@ async function seed(url: string): Promise<void> {
     await (await clientOf(url, user)).put(key, value, { message })
 }
 
-/** Takes a change from its review to its second stage, and then makes it fail. */
-async function captureRollout(page: Page, url: string): Promise<void> {
+/** Takes a change from its review until it has settled. */
+async function captureSave(page: Page, url: string): Promise<void> {
   const button = (name: string) => page.getByRole('button', { name, exact: true })
   await page.goto(`${url}/ui#/config/shop/`)
   await button('Discard').click()
   await page.getByRole('textbox', { name: 'Discount' }).fill('25')
   await button('Review and save').click()
   await capture(page, 'review')
-  await page.getByText('Rollout options').click()
-  await capture(page, 'options')
   await button('Apply now').click()
   await page.getByText('Settled.').waitFor()
   await capture(page, 'saved')
-  await button('Undo this save').click()
-  await page.getByText('Undid revision').waitFor()
-  const q = await clientOf(url, 'maria')
-  await q.call(rpc.StartRollout, {
-    prefix: bytes('shop/'),
-    changes: [
-      { field: 'checkout', value: bytes('"express"') },
-      { field: 'freeShipping', value: bytes('35') },
-    ],
-    message: 'Try the express checkout',
-    stages: [10, 50],
-  })
-  await reachStage(q, 'shop/', 10)
-  await report(q, 'shop/', { trial: false, users: 38, ms: 84 })
-  await report(q, 'shop/', { trial: true, users: 41, ms: 84 })
-  await page.reload()
-  await page.getByText('Waiting for the bake time').waitFor()
-  await capture(page, 'rollout')
-  await button('Promote…').click()
-  await capture(page, 'promote')
-  await button('Cancel').click()
-  await report(q, 'shop/', { trial: true, users: 30, outcome: 'ERROR' })
-  await page.getByText('Confirmed: ').waitFor()
-  await capture(page, 'failed')
-  await page.goto(`${url}/ui#/changes/shop/`)
-  await capture(page, 'result')
 }
 
 async function capture(page: Page, name: string): Promise<void> {
@@ -229,7 +191,7 @@ async function captureProduction(): Promise<void> {
   const page = await logIn(url, 'maria')
   await page.getByRole('textbox', { name: 'Discount' }).fill('25')
   await capturePages(page, url, COLLEAGUE_PAGES)
-  await captureRollout(page, url)
+  await captureSave(page, url)
   await page.close()
 }
 
@@ -245,11 +207,10 @@ async function captureTutorial(): Promise<void> {
     .then(...Object.entries(values).map(([field, value]) => put(field, value)))
     .commit()
   await q.put('shop/sale', 'true')
-  const app = createApp(q, `${url}/ui`).onError((_, c) => c.text('', 500))
-  const visit = (user: number) => app.request('/', { headers: { cookie: `user=${user}` } })
+  const app = createApp(q, `${url}/ui`)
 
   const page = await browser.newPage({ viewport: { width: 640, height: 600 } })
-  await page.setContent(await (await visit(0)).text())
+  await page.setContent(await (await app.request('/')).text())
   await capture(page, 'shop')
 
   await page.setViewportSize({ width: 1000, height: 670 })
@@ -257,16 +218,6 @@ async function captureTutorial(): Promise<void> {
   await page.getByRole('textbox', { name: 'discount' }).fill('25%')
   await capture(page, 'typo')
   await page.getByRole('button', { name: 'Discard' }).click()
-
-  await page.setViewportSize({ width: 1000, height: 572 })
-  const changes = [{ field: 'currency', value: bytes('"EURO"') }]
-  await q.call(rpc.StartRollout, { prefix: bytes('shop/'), changes, stages: [25], bake_seconds: 5 })
-  const confirmed = page.getByText('Confirmed: ')
-  for (let user = 1; !(await confirmed.isVisible()); user++) {
-    await visit(user)
-    await page.waitForTimeout(50)
-  }
-  await capture(page, 'aborted')
 
   await page.setViewportSize({ width: 1000, height: 615 })
   await page.getByRole('link', { name: 'Overview' }).click()

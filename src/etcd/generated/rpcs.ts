@@ -12,10 +12,6 @@ export type RpcName =
   | 'History'
   | 'Rollback'
   | 'GetSchema'
-  | 'StartRollout'
-  | 'EndRollout'
-  | 'GetRollout'
-  | 'ReportRollout'
   | 'Watch'
   | 'LeaseGrant'
   | 'LeaseKeepAlive'
@@ -213,62 +209,6 @@ export const RPCS = {
     request: 'GetSchemaRequest',
     response: 'GetSchemaResponse',
     member: quorate.member.Method.GET_SCHEMA,
-    pages: null,
-  },
-  StartRollout: {
-    name: 'StartRollout',
-    id: 90,
-    grpcPath: '/quoratepb.Revisions/StartRollout',
-    paths: [ '/v3/rollout/start' ],
-    requestStream: false,
-    responseStream: false,
-    write: true,
-    blocking: false,
-    request: 'StartRolloutRequest',
-    response: 'StartRolloutResponse',
-    member: quorate.member.Method.START_ROLLOUT,
-    pages: null,
-  },
-  EndRollout: {
-    name: 'EndRollout',
-    id: 91,
-    grpcPath: '/quoratepb.Revisions/EndRollout',
-    paths: [ '/v3/rollout/end' ],
-    requestStream: false,
-    responseStream: false,
-    write: true,
-    blocking: false,
-    request: 'EndRolloutRequest',
-    response: 'EndRolloutResponse',
-    member: quorate.member.Method.END_ROLLOUT,
-    pages: null,
-  },
-  GetRollout: {
-    name: 'GetRollout',
-    id: 92,
-    grpcPath: '/quoratepb.Revisions/GetRollout',
-    paths: [ '/v3/rollout/get' ],
-    requestStream: false,
-    responseStream: false,
-    write: false,
-    blocking: false,
-    request: 'GetRolloutRequest',
-    response: 'GetRolloutResponse',
-    member: quorate.member.Method.GET_ROLLOUT,
-    pages: null,
-  },
-  ReportRollout: {
-    name: 'ReportRollout',
-    id: 93,
-    grpcPath: '/quoratepb.Revisions/ReportRollout',
-    paths: [ '/v3/rollout/observe' ],
-    requestStream: false,
-    responseStream: false,
-    write: false,
-    blocking: false,
-    request: 'ReportRolloutRequest',
-    response: 'ReportRolloutResponse',
-    member: quorate.member.Method.REPORT_ROLLOUT,
     pages: null,
   },
   Watch: {

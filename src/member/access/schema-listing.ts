@@ -90,7 +90,7 @@ export class SchemaListing {
 }
 
 /** Returns the position that a prefix has, or would have, in a sorted list. */
-export function locate(prefixes: readonly Uint8Array[], prefix: Uint8Array) {
+function locate(prefixes: readonly Uint8Array[], prefix: Uint8Array) {
   let low = 0
   let high = prefixes.length
   while (low < high) {

@@ -189,7 +189,7 @@ function quote(key: Uint8Array): string {
 }
 
 /** Returns the puts in all branches. */
-export function putsOf(op: RequestOp): PutRequest[] {
+function putsOf(op: RequestOp): PutRequest[] {
   if (op.kind === 'txn') return [...op.success, ...op.failure].flatMap(putsOf)
   return op.kind === 'put' ? [op] : []
 }

@@ -28,7 +28,6 @@ import { Maintenance } from './maintenance.ts'
 import { changeMembers } from './members.ts'
 import { ReadCalls } from './reads.ts'
 import { scopedRequestId } from './request-id.ts'
-import { RolloutCalls } from './rollouts.ts'
 import { SettleCalls } from './settle.ts'
 import { allowsSafeMode, Backups, continuesBackup, isLinearizable } from './snapshot.ts'
 import { StatusCalls } from './status.ts'
@@ -59,7 +58,6 @@ export class CallDispatcher {
   readonly #leaseCalls: LeaseCalls
   readonly #statusCalls: StatusCalls
   readonly #settleCalls: SettleCalls
-  readonly #rolloutCalls: RolloutCalls
   readonly #readCalls: ReadCalls
   readonly #writeCalls: WriteCalls
   readonly #writeResponses: WriteResponses
@@ -88,7 +86,6 @@ export class CallDispatcher {
     this.#leaseCalls = new LeaseCalls(engine, ports, context)
     this.#statusCalls = new StatusCalls(engine, ports, context)
     this.#settleCalls = new SettleCalls(engine, context)
-    this.#rolloutCalls = new RolloutCalls(engine, ports, context)
     this.#writeResponses = new WriteResponses(
       engine,
       this.#maintenance,
@@ -227,9 +224,6 @@ export class CallDispatcher {
         return
       case 'settle':
         this.#settleCalls.handle(call, method, body, reply)
-        return
-      case 'rollout':
-        this.#rolloutCalls.handle(call, method, body, reply)
         return
       case 'clusters':
         this.#clusterCalls.handle(call, method, body, reply)

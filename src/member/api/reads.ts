@@ -1,6 +1,5 @@
 /** Serves key reads, including paged ranges, at the requested consistency level. */
 import { ANONYMOUS_PRINCIPAL } from '../../auth/index.ts'
-import { EMPTY } from '../../base/bytes.ts'
 import { Code, Errors, EtcdError } from '../../errors/index.ts'
 import { type CachedCopy, decodeCachedCopy, withCacheStatus } from '../../etcd/cache.ts'
 import { accountOf } from '../../etcd/call-account.ts'
@@ -36,7 +35,6 @@ import { reserveRollback } from './admission.ts'
 import type { IncomingCall } from './call-meter.ts'
 import type { HandlerContext } from './context.ts'
 import { RefreshLimit } from './refresh-limit.ts'
-import { historyWithResults } from './rollout-results.ts'
 import { getSchema } from './schema.ts'
 import { encodeResponse } from './write-responses.ts'
 
@@ -164,13 +162,9 @@ export class ReadCalls {
     this.whenReadable(call, true, reply, () => {
       const { access, store } = this.#engine
       access.requireRange(call, request.key, request.rangeEnd)
-      const { selection, present } = historyWithResults(request)
       this.#respond(call, reply, {
-        createJob: () => store.changes(request, selection),
-        encode: (page) => {
-          const header = this.#context.header(page.headerRevision)
-          return encodeHistoryResponse(header, { ...page, revisions: page.revisions.map(present) })
-        },
+        createJob: () => store.changes(request),
+        encode: (page) => encodeHistoryResponse(this.#context.header(page.headerRevision), page),
         long: true,
       })
     })
@@ -226,27 +220,25 @@ export class ReadCalls {
     call: Call,
     reply: Reply,
   ): void {
-    const { access, counters, store, flags, identity, rollouts } = this.#engine
+    const { access, counters, store, flags, identity } = this.#engine
     access.requireRange(call, request.key, request.rangeEnd)
     counters.ranges++
     if (cached !== null && request.serializable && !call.hedge) this.#engine.keepWarm.onRefresh()
     // A restored or recovered cluster has a new ID, and may have other data at the same revisions.
     const copy = cached?.cluster === identity.cluster ? cached : null
     let lifetimeMs = 0
-    let trial = EMPTY
     this.#engine.jobs.start({
       createJob: (short) => {
         // Read the lifetime together with the revision. A write that the copy lacks may be settled
         // with this lifetime, even if the lifetime is raised before the job finishes.
         lifetimeMs = flags.cacheLifetimeMs
-        if (cached !== null) trial = rollouts.trialOf(request)
         return store.read(request, null, short ? SHORT_PAGE_BYTES : PAGE_BYTES, copy)
       },
       check: access.revisionCheck(call),
       done: (page: RangePage) => {
         const range = convert.encodeRangeResponse(this.#context.header(page.headerRevision), page)
         if (cached === null) return reply(this.#pageResponse(range, body, page))
-        const status = { lifetimeMs, unchanged: page.unchanged ?? false, stale, trial }
+        const status = { lifetimeMs, unchanged: page.unchanged ?? false, stale }
         reply({ ...this.#pageResponse(withCacheStatus(range, status), body, page), stale })
       },
       fail: (error) => reply(errorResponse(error)),

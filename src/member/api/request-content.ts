@@ -27,10 +27,6 @@ export function requestContent(method: quorate.member.Method, body: Uint8Array):
       const { ID, peerURLs } = decode('MemberUpdateRequest', body)
       return [ID, peerURLs, false]
     }
-    case Method.END_ROLLOUT: {
-      const { prefix, id, promote } = decode('EndRolloutRequest', body)
-      return [prefix, id, promote]
-    }
     default: {
       const request = decodeIfWrite(method, body)
       return request === null ? null : writeContent(request)
@@ -73,18 +69,6 @@ function writeContent(request: EntryRequest): Content {
     case 'expireRemoval':
     case 'confirmRemoval':
       return [request.member]
-    case 'startRollout': {
-      const { prefix, changes, stages, bakeSeconds, deadlineSeconds, minUsers } = request.start
-      const { ignore, guarded, companion } = request.start
-      return [
-        [prefix, changes.map(({ field, value, modRevision }) => [field, value, modRevision])],
-        [stages, bakeSeconds, deadlineSeconds, minUsers, ignore, guarded],
-        companion ? [companion.key, companion.value, companion.modRevision] : null,
-      ]
-    }
-    // Only members make it, and they choose its ID.
-    case 'stepRollout':
-      return null
   }
 }
 

@@ -18,12 +18,7 @@ import { type Revision, revision } from '../../types.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { CompletedWrite } from '../engine/turn-order.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
-import {
-  type EntryRequest,
-  isRolloutRequest,
-  isStateRequest,
-  type StateRequest,
-} from '../storage/log-entry.ts'
+import { type EntryRequest, isStateRequest, type StateRequest } from '../storage/log-entry.ts'
 import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/reply.ts'
 import type { ClusterCalls } from './clusters.ts'
 import type { Maintenance } from './maintenance.ts'
@@ -160,16 +155,6 @@ export class WriteResponses {
    */
   #respondStateChange(write: PendingWrite, result: number, request: StateRequest): void {
     if (write.replies.length === 0) return
-    if (isRolloutRequest(request)) {
-      const error = resultToError(result)
-      // A rollout's ID is the index of its entry. The response to an end has only the header.
-      const entry = this.#engine.store.recent(write.id)
-      const header = this.#header(entry?.revision ?? revision(0))
-      const id = request.kind === 'startRollout' ? entry?.index : 0
-      const body = encode('StartRolloutResponse', { header, id })
-      for (const r of write.replies) r(error ? rejectedWrite(error, true) : { body })
-      return
-    }
     const reply: Reply = (response) => {
       for (const r of write.replies) r(response.code ? { ...response, recorded: true } : response)
     }

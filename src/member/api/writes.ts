@@ -19,13 +19,7 @@ import { INCREMENT_FORMAT } from '../../version.ts'
 import { permitsRequest } from '../access/permissions.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
-import {
-  decodeWrite,
-  type EntryRequest,
-  isRolloutRequest,
-  isStateRequest,
-  type RolloutRequest,
-} from '../storage/log-entry.ts'
+import { decodeWrite, type EntryRequest, isStateRequest } from '../storage/log-entry.ts'
 import { mintId, requireRequestId } from '../turn/ids.ts'
 import { errorResponse, type Reply, replyOnError } from '../turn/reply.ts'
 import { rateLimitedResponse } from './admission.ts'
@@ -80,8 +74,6 @@ export class WriteCalls {
     const isDuplicate = recent !== null || engine.writes.get(id) !== undefined
     const account = accountOf(call)
     let rejection = denial ?? checkFormat(engine, request)
-    if (rejection === null && !isDuplicate && isRolloutRequest(request))
-      rejection = checkRollout(engine, request, account.name, principal)
     if (rejection === null && !isDuplicate && !isStateRequest(request)) {
       const shape = shapeOf(request)
       if (shape.limited.length > 0 && scannedRows === undefined) {
@@ -90,11 +82,9 @@ export class WriteCalls {
         )
         return
       }
-      rejection =
-        checkKeys(engine, principal, shape) ??
-        ((scannedRows ?? 0) > MAX_SCAN_ROWS
-          ? Errors.scanTooLarge()
-          : engine.schemas.checkWrite(request, account.name, principal))
+      if (!mayPutKeys(engine, principal, shape)) rejection = Errors.keyTooLong()
+      else if ((scannedRows ?? 0) > MAX_SCAN_ROWS) rejection = Errors.scanTooLarge()
+      else rejection = engine.schemas.checkWrite(request, account.name, principal)
     }
     const confirm = (onError: Reply): void =>
       this.#context.read({ timeoutMs: call.timeoutMs ?? 0 }, true, onError, () =>
@@ -226,20 +216,8 @@ function checkPermission(
     : resultToError(flags.checkAlarms(request) ?? permission)
 }
 
-/** Returns the error that applying a rollout's entry now would produce, or that its schema does. */
-function checkRollout(
-  { rollouts, schemas }: Engine,
-  request: RolloutRequest,
-  accountName: string,
-  principal: Principal | null,
-): EtcdError | null {
-  const result = rollouts.check(request, principal ?? ANONYMOUS_PRINCIPAL)
-  return resultToError(result) ?? schemas.checkPuts(rollouts.putsOf(request), accountName)
-}
-
 /** Root may put any key, so that it can copy whatever another cluster holds. */
-function checkKeys({ store }: Engine, principal: Principal | null, shape: WriteShape) {
-  if (store.auth.checkAdmin(principal ?? ANONYMOUS_PRINCIPAL) === AuthResult.Ok) return null
-  if (shape.longestKey > MAX_USER_KEY_BYTES) return Errors.keyTooLong()
-  return shape.putsRolloutKey ? Errors.reservedKey() : null
+function mayPutKeys({ store }: Engine, principal: Principal | null, shape: WriteShape): boolean {
+  if (shape.longestKey <= MAX_USER_KEY_BYTES) return true
+  return store.auth.checkAdmin(principal ?? ANONYMOUS_PRINCIPAL) === AuthResult.Ok
 }

@@ -14,7 +14,7 @@ export type Applied = { readonly index: LogIndex; readonly id: RequestId } & (
       readonly user: string
       readonly outcome: ApplyOutcome
     }
-  /** A change to the flags, the cluster list or a rollout. */
+  /** A change to the flags or the cluster list. */
   | { readonly kind: 'state'; readonly request: StateRequest; readonly result: number }
   /**
    * A retry of an applied request, which has no effect. `recent` is the original result, and

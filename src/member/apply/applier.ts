@@ -14,7 +14,6 @@ import { AuthResult } from '../../auth/index.ts'
 import { invariant } from '../../base/invariant.ts'
 import { APPLY_BATCH_ENTRIES, APPLY_SLICE_ROWS } from '../../limits.ts'
 import {
-  type ApplyOutcome,
   type Batch,
   type RecentEntry,
   Result,
@@ -28,10 +27,8 @@ import { changeFromEntry } from '../storage/conf-entry.ts'
 import {
   decodeEntry,
   decodeLeaseChange,
-  isRolloutRequest,
   isStateRequest,
   type LoggedRequest,
-  type RolloutRequest,
 } from '../storage/log-entry.ts'
 import type { SqlLog } from '../storage/sql-log.ts'
 import type { BusyReason, WakeReason } from '../turn/awake-reason.ts'
@@ -39,7 +36,6 @@ import type { Applied } from './applied.ts'
 import { Backlog, type LoggedLeaseChange } from './backlog.ts'
 import type { Clusters } from './cluster-list.ts'
 import type { Flags } from './flags.ts'
-import type { PlannedWrite, Rollouts } from './rollouts.ts'
 import type { SafeMode } from './safe-mode.ts'
 
 /**
@@ -57,7 +53,6 @@ type ApplyConfChange = (
 interface SharedState {
   readonly flags: Flags
   readonly clusters: Clusters
-  readonly rollouts: Rollouts
 }
 
 /** Queues committed entries and applies them to the state machine in batches. */
@@ -72,9 +67,8 @@ export class Applier {
   /** Maps the index of a long entry to the index of its committed finish marker. */
   readonly #finishes = new Map<LogIndex, LogIndex>()
   #isAwaitingFinish = false
-  /** The request that continues in the next batch. It is decoded, authorized and planned once. */
-  #current: ({ readonly index: LogIndex; readonly plan: PlannedWrite } & LoggedRequest) | null =
-    null
+  /** The request that continues in the next batch. It is decoded and authorized once. */
+  #current: ({ readonly index: LogIndex } & LoggedRequest) | null = null
   /** The approximate number of rows that the current batch may still visit. */
   #rows = 0
 
@@ -194,10 +188,8 @@ export class Applier {
       if (entry.type === EntryType.ConfChange) this.#applyConfChange(batch, entry)
       else if (!isRequest(entry)) batch.skip(entry.index, null)
       else {
-        const { work } = this.#state.rollouts
         const result = this.#applyRequest(batch, entry)
         if (result === null) break
-        this.#rows -= Math.floor(this.#state.rollouts.work - work)
         applied.push(result)
         // The format was raised, so this version may not understand the following entries.
         if (this.#state.flags.isUnsupported) this.#rows = 0
@@ -238,7 +230,7 @@ export class Applier {
 
   /** Returns null if the entry continues in the next batch. */
   #applyRequest(batch: Batch, { index, data }: Entry): Applied | null {
-    const { flags, clusters, rollouts } = this.#state
+    const { flags, clusters } = this.#state
     const current = this.#current?.index === index ? this.#current : null
     const logged = current ?? decodeEntry(data, flags.format)
     const { id, principal, request, since } = logged
@@ -255,8 +247,6 @@ export class Applier {
       batch.skip(index, null)
       return { kind: 'tooLate', index, id }
     }
-    if (isRolloutRequest(request))
-      return this.#applyRollout(batch, index, logged, request, current?.plan)
     if (isStateRequest(request)) {
       const result = request.kind === 'clusters' ? clusters.apply(request) : flags.apply(request)
       batch.skip(index, id, result)
@@ -278,54 +268,19 @@ export class Applier {
     const permission = isContinuation
       ? AuthResult.Ok
       : permitsRequest(this.#store, principal, request)
-    const plan = current?.plan ?? rollouts.plan(request, logged.stamp?.user ?? '')
-    const outcome = this.#write(batch, index, logged, plan, permission)
-    return outcome && { kind: 'write', index, id, request, user: principal.user, outcome }
-  }
-
-  /** Returns null if the entry continues. Nothing that it depends on changes in the meantime. */
-  #applyRollout(
-    batch: Batch,
-    index: LogIndex,
-    logged: LoggedRequest,
-    request: RolloutRequest,
-    plan: PlannedWrite | undefined,
-  ): Applied | null {
-    const { id, principal, stamp } = logged
-    const time = stamp?.time ?? 0
-    const end = plan ?? this.#state.rollouts.apply(request, { index, principal, time })
-    if (typeof end === 'number') {
-      batch.skip(index, end === AuthResult.OldRevision ? null : id, end)
-      return { kind: 'state', index, id, request, result: end }
-    }
-    const entry = { ...logged, stamp: { time, user: end.user } }
-    const outcome = this.#write(batch, index, entry, end, AuthResult.Ok)
-    return outcome && { kind: 'state', index, id, request, result: Result.Ok }
-  }
-
-  /** Applies a write, and ends the rollouts that it overrides. Returns null if it continues. */
-  #write(
-    batch: Batch,
-    index: LogIndex,
-    logged: LoggedRequest,
-    plan: PlannedWrite,
-    permission: AuthResult,
-  ): ApplyOutcome | null {
-    const { id, stamp } = logged
     // Overrunning the batch is cheaper than splitting a small transaction.
     const rows = Math.max(this.#rows, APPLY_SLICE_ROWS / 2)
     // A stale auth revision is not recorded under the request ID, so that a retry can succeed.
     const step =
       permission === AuthResult.Ok
-        ? batch.write(index, id, plan.write, rows, this.#finishes.has(index), stamp, plan.results)
+        ? batch.write(index, id, request, rows, this.#finishes.has(index), logged.stamp)
         : batch.reject(index, permission === AuthResult.OldRevision ? null : id, permission)
     this.#isAwaitingFinish = !step.done && step.held
-    this.#current = step.done ? null : { ...logged, index, plan }
+    this.#current = step.done ? null : { ...logged, index }
     if (!step.done) return null
     this.#rows -= 1 + step.rows
     this.#finishes.delete(index)
-    if (step.outcome.error === null) plan.finish?.(step.outcome.branches)
-    return step.outcome
+    return { kind: 'write', index, id, request, user: principal.user, outcome: step.outcome }
   }
 }
 

@@ -90,8 +90,6 @@ const OPS: Readonly<Record<string, string>> = {
   shortenSettleWait: 'ShortenSettleWait',
   expireRemoval: 'ExpireRemoval',
   confirmRemoval: 'ConfirmRemoval',
-  startRollout: 'StartRollout',
-  stepRollout: 'StepRollout',
   enable: 'AuthEnable',
   disable: 'AuthDisable',
   authenticate: 'Authenticate',

@@ -24,8 +24,6 @@ export function estimateCost(request: EntryRequest | WriteRequest): number {
     // The real size is not known before apply.
     case 'rollback':
       return KEY_BYTES + MAX_ROLLBACK_BYTES
-    case 'startRollout':
-      return KEY_BYTES + request.body.length
     case 'leaseGrant':
       return LEASE_BYTES
     case 'txn': {

@@ -28,7 +28,6 @@ import { Applier } from '../apply/applier.ts'
 import { ApplyMeter } from '../apply/apply-meter.ts'
 import { Clusters } from '../apply/cluster-list.ts'
 import { Flags } from '../apply/flags.ts'
-import { Rollouts } from '../apply/rollouts.ts'
 import { Roster } from '../apply/roster.ts'
 import { SafeMode } from '../apply/safe-mode.ts'
 import { AutoCompact } from '../background/auto-compaction.ts'
@@ -37,7 +36,6 @@ import { CorruptionCheck } from '../background/corruption-check.ts'
 import { HashRuns } from '../background/hash-run.ts'
 import { IndexBuilder } from '../background/index-builder.ts'
 import type { PhysicalCompaction } from '../background/physical-compaction.ts'
-import { RolloutDriver } from '../background/rollout-driver.ts'
 import { Events } from '../events/events.ts'
 import { CampaignTimer } from '../leadership/campaign-timer.ts'
 import { Colos } from '../leadership/colos.ts'
@@ -114,8 +112,6 @@ export class Engine {
   readonly flags: Flags
   readonly schemas: Schemas
   readonly clusters: Clusters
-  readonly rollouts: Rollouts
-  readonly rolloutDriver: RolloutDriver
   readonly clusterDeletion: ClusterDeletion
   readonly quota: Quota
   readonly writeRate: WriteRateLimit
@@ -197,8 +193,6 @@ export class Engine {
     this.schemas = new Schemas(this.store, ports.clock)
     this.format = new ClusterFormat(this, ports)
     this.clusters = new Clusters(ports)
-    this.rollouts = new Rollouts(this, ports)
-    this.rolloutDriver = new RolloutDriver(this, ports)
     this.clusterDeletion = new ClusterDeletion(this, ports)
     this.quota = new Quota(this, ports, this.#options.quotaBytes)
     this.writeRate = new WriteRateLimit(this, ports.clock, this.#options.maxWritesPerSecond)
@@ -258,14 +252,13 @@ export class Engine {
       this.watches,
       this.catchUp,
       this.autoCompact,
-      this.rolloutDriver,
       this.campaignTimer,
       this.selfHosted,
       this.sleeper,
       new WorkingMemory(
         this.#ports.memory,
         [this.store, this.log],
-        [this.store, this.applier, this.peers, this.proposer, this.rollouts],
+        [this.store, this.applier, this.peers, this.proposer],
       ),
     ])
   }

@@ -96,7 +96,6 @@ export function serveAndSchedule(engine: Engine, now: number): void {
   const hasWatchWork = watches.endTurn()
   engine.pastCommits.sample(engine.commit)
   engine.autoCompact.endTurn()
-  engine.rolloutDriver.endTurn(now)
   engine.corruption.endTurn()
   engine.clusterDeletion.endTurn()
   engine.quota.endTurn()

@@ -16,7 +16,6 @@ import type { LogIndex, MemberId, Term } from '../../types.ts'
 import type { Applier } from '../apply/applier.ts'
 import type { Clusters } from '../apply/cluster-list.ts'
 import type { Flags } from '../apply/flags.ts'
-import type { Rollouts } from '../apply/rollouts.ts'
 import type { Roster } from '../apply/roster.ts'
 import type { Identity } from '../storage/member-table.ts'
 import { raftMessage } from '../storage/peer-codec.ts'
@@ -40,7 +39,6 @@ export interface CatchUpHost {
   readonly flags: Flags
   readonly schemas: { readonly listing: { invalidate(): void } }
   readonly clusters: Clusters
-  readonly rollouts: Rollouts
   readonly safeMode: { readonly isActive: boolean }
   /** Notified when a peer has received a snapshot from this member. */
   readonly corruption: { onSnapshotSent(): void }
@@ -82,11 +80,10 @@ export class CatchUp {
     })
     this.#receiver = new SnapshotReceiver(host.store, {
       onStart: (from) => this.counts.receives.onStart(from),
-      onReceived: (m, members, { flags, clusters, rollouts }) => {
+      onReceived: (m, members, { flags, clusters }) => {
         this.counts.receives.onEnd(m.from, true)
         host.flags.restore(flags)
         host.clusters.restore(clusters)
-        host.rollouts.restore(rollouts)
         host.schemas.listing.invalidate()
         this.#onRestored(m, members)
       },
@@ -187,11 +184,10 @@ export class CatchUp {
 
   /** Returns the replicated state other than keys and membership. */
   #sharedState(): SharedState {
-    const { flags, clusters, rollouts } = this.#host
+    const { flags, clusters } = this.#host
     return {
       flags: flags.toWire(),
       clusters: clusters.list.lastGeneration === 0 ? null : clusters.toWire(),
-      rollouts: rollouts.toWire(),
     }
   }
 

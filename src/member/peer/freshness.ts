@@ -82,12 +82,10 @@ export class Freshness {
     return isDue
   }
 
-  /** Calls `onUp`, outside a turn, if a voter responds in time. It does not wake Raft. */
-  ping(id: MemberId, onUp: () => void): void {
+  /** Sends a request that keeps a member in memory, without waking its Raft. */
+  ping(id: MemberId): void {
     const request = { logEnd: { applied: NEVER_BEHIND } }
-    this.#host.peers.request(id, request, FRESHNESS_CHECK_MS, (response) => {
-      if (typeof response !== 'string' && response.logEnd) onUp()
-    })
+    this.#host.peers.request(id, request, FRESHNESS_CHECK_MS, () => {})
   }
 
   /**

@@ -46,7 +46,6 @@ export interface SharedState {
   readonly flags: quorate.member.IFlags
   /** Null if no other cluster was ever created, or if this cluster does not store the list. */
   readonly clusters: quorate.member.IClusters | null
-  readonly rollouts: Uint8Array[]
 }
 
 export interface SenderParent {
@@ -111,7 +110,7 @@ export class SnapshotSender {
       state: null,
       message: m,
       membership: null,
-      shared: { flags: {}, clusters: null, rollouts: [] },
+      shared: { flags: {}, clusters: null },
       failures: 0,
     }
     this.#transfers.set(m.to, transfer)
@@ -293,11 +292,7 @@ export class SnapshotReceiver {
         this.#parent.onReceived(
           messageFromWire(step.message),
           membershipFromWire(step.membership ?? {}),
-          {
-            flags: step.flags ?? {},
-            clusters: step.clusters ?? null,
-            rollouts: step.rollouts ?? [],
-          },
+          { flags: step.flags ?? {}, clusters: step.clusters ?? null },
         )
         return { done: true }
       }

@@ -29,8 +29,7 @@ import {
 } from '../../mvcc/index.ts'
 import type { Account, Ports, Reservation } from '../../ports.ts'
 import type { LogIndex, RequestId } from '../../types.ts'
-import { NO_WRITE } from '../apply/rollouts.ts'
-import { decodeEntry, isRolloutRequest, isStateRequest } from '../storage/log-entry.ts'
+import { decodeEntry, isStateRequest } from '../storage/log-entry.ts'
 import type { Jobs } from '../turn/jobs.ts'
 import type { ProposedEntry } from './pending-writes.ts'
 
@@ -38,7 +37,7 @@ import type { ProposedEntry } from './pending-writes.ts'
 const WAITING_BYTES = 512
 /** If an entry is not proposed again within this many ticks, its caller has stopped waiting. */
 const ABANDONED_TICKS = 2 * REPROPOSE_TICKS
-/** Expiries and rollout steps have their own account, and do not wait for anonymous callers. */
+/** Expiries have their own account, and do not wait for anonymous callers. */
 const EXPIRY_ACCOUNT: Account = { ...MEMBERS_ACCOUNT, name: 'expiry' }
 
 export interface ApplyShareHost {
@@ -179,12 +178,6 @@ export class ApplyShare {
 
   /** Returns null if the entry does not change the store. */
   #describe({ id, principal, request }: NonNullable<ProposedEntry['write']>): Write | null {
-    if (isRolloutRequest(request)) {
-      const isOwn = request.kind === 'stepRollout' && request.step.step > 0
-      const account = isOwn ? EXPIRY_ACCOUNT : this.#accountOf(principal?.user ?? '')
-      // The entries of a rollout are bounded, so they count as small writes.
-      return { id, account, shape: shapeOf(NO_WRITE) }
-    }
     if (isStateRequest(request)) return null
     const isExpiry = request.kind === 'leaseRevoke' && request.granted !== undefined
     const account = isExpiry ? EXPIRY_ACCOUNT : this.#accountOf(principal?.user ?? '')

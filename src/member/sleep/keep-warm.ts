@@ -30,7 +30,7 @@ export interface KeepWarmHost {
   readonly asleep: boolean
   readonly deadlines: Deadlines
   readonly quota: { readonly isFull: boolean }
-  readonly freshness: { extend(): boolean; ping(id: MemberId, onUp: () => void): void }
+  readonly freshness: { extend(): boolean; ping(id: MemberId): void }
   turn(fn: () => void): void
 }
 
@@ -90,7 +90,7 @@ export class KeepWarm {
     if (asleep && now - this.#noticeAt < KEEP_WARM_NOTICE_MS) return
     this.#noticeAt = now
     // A sleeping member sends no heartbeats or responses that would carry the news.
-    if (asleep && !this.#isLeader) freshness.ping(likelyLeader, () => {})
+    if (asleep && !this.#isLeader) freshness.ping(likelyLeader)
   }
 
   /** Handles a peer's `fields`. */
@@ -118,7 +118,7 @@ export class KeepWarm {
     const voters = isChecking ? [] : conf.voters.filter((id) => id !== identity.id)
     const replicas = this.#selected === 'voters and replicas' ? conf.learners : []
     for (const id of [...voters, ...replicas])
-      if (now >= (this.#peerReadersAt.get(id) ?? 0) + PEER_READERS_MS) freshness.ping(id, () => {})
+      if (now >= (this.#peerReadersAt.get(id) ?? 0) + PEER_READERS_MS) freshness.ping(id)
   }
 
   get #isLeader(): boolean {

@@ -9,7 +9,7 @@ import { invariant } from '../../base/invariant.ts'
 import type { ListChange } from '../../cluster/list.ts'
 import { decodeListChange } from '../../cluster/list-wire.ts'
 import { decodeAuthOp } from '../../etcd/auth.ts'
-import { decode, type Messages } from '../../etcd/codec.ts'
+import { decode } from '../../etcd/codec.ts'
 import {
   decodeCompaction,
   decodeDeleteRange,
@@ -42,7 +42,7 @@ import {
   NO_LEASE,
   type RequestId,
 } from '../../types.ts'
-import { NO_COUNT_FORMAT, ROLLOUT_FORMAT, ROLLOUT_RULES_FORMAT } from '../../version.ts'
+import { NO_COUNT_FORMAT } from '../../version.ts'
 
 const Method = quorate.member.Method
 type Method = quorate.member.Method
@@ -70,17 +70,8 @@ export interface ListRequest {
   readonly change: ListChange
 }
 
-/** A change to the state in apply/rollouts.ts. */
-export type RolloutRequest =
-  | {
-      readonly kind: 'startRollout'
-      readonly body: Uint8Array
-      readonly start: Messages['StartRolloutRequest']
-    }
-  | { readonly kind: 'stepRollout'; readonly step: quorate.member.RolloutStep }
-
-/** A request that changes replicated state outside the store. A rollout's end changes both. */
-export type StateRequest = FlagsRequest | ListRequest | RolloutRequest
+/** A request that changes replicated state outside the store. */
+export type StateRequest = FlagsRequest | ListRequest
 
 /** Any request in the log. It changes the store, the cluster's flags or the cluster list. */
 export type EntryRequest = WriteRequest | StateRequest
@@ -97,16 +88,10 @@ const STATE_KINDS: Readonly<Record<StateRequest['kind'], true>> = {
   expireRemoval: true,
   confirmRemoval: true,
   clusters: true,
-  startRollout: true,
-  stepRollout: true,
 }
 
 export function isStateRequest(request: EntryRequest): request is StateRequest {
   return request.kind in STATE_KINDS
-}
-
-export function isRolloutRequest(request: EntryRequest): request is RolloutRequest {
-  return request.kind === 'startRollout' || request.kind === 'stepRollout'
 }
 
 /** A request to be proposed. */
@@ -200,12 +185,6 @@ export function encodeEntry(p: Proposal, { retry, since }: RetryInfo, format: nu
     case Method.CLUSTER_CHANGE:
       wire.clusters = p.body
       break
-    case Method.START_ROLLOUT:
-      wire.startRollout = p.body
-      break
-    case Method.STEP_ROLLOUT:
-      wire.stepRollout = p.body
-      break
     case Method.SET_CACHE_LIFETIME:
     case Method.SHORTEN_SETTLE_WAIT:
     case Method.EXPIRE_REMOVAL:
@@ -260,15 +239,8 @@ function decodeRequest(e: quorate.member.LogEntry): EntryRequest {
       const grants = { firstId: leaseId(toU64(e.firstLease)), time: toNumber(e.time) }
       return grants.firstId === NO_LEASE ? request : { ...request, grants }
     }
-    case 'rollback': {
-      let request = decodeRollback(e.rollback ?? EMPTY)
-      if (e.version < ROLLOUT_RULES_FORMAT) request = { ...request, restoresResults: true }
-      return e.version < ROLLOUT_FORMAT ? { ...request, predatesRollouts: true } : request
-    }
-    case 'startRollout':
-      return decodeWrite(Method.START_ROLLOUT, e.startRollout ?? EMPTY)
-    case 'stepRollout':
-      return decodeWrite(Method.STEP_ROLLOUT, e.stepRollout ?? EMPTY)
+    case 'rollback':
+      return decodeRollback(e.rollback ?? EMPTY)
     case 'compaction':
       return decodeCompaction(e.compaction ?? EMPTY)
     case 'leaseGrant':
@@ -325,10 +297,6 @@ export function decodeIfWrite(method: Method, body: Uint8Array): EntryRequest | 
       return decodeDowngrade(body)
     case Method.CLUSTER_CHANGE:
       return { kind: 'clusters', change: decodeListChange(body) }
-    case Method.START_ROLLOUT:
-      return { kind: 'startRollout', body, start: decode('StartRolloutRequest', body) }
-    case Method.STEP_ROLLOUT:
-      return { kind: 'stepRollout', step: decodeMessage(quorate.member.RolloutStep, body) }
     case Method.SET_CACHE_LIFETIME:
       return { kind: 'setCacheLifetime', lifetimeMs: decodeSetCacheLifetime(body) }
     case Method.SHORTEN_SETTLE_WAIT: {

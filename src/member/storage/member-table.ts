@@ -516,26 +516,3 @@ export function saveCorruptionState(sql: Sql, state: CorruptionState): void {
     quorate.member.CorruptionState.encode({ version: STORAGE_FORMAT, ...state }).finish(),
   )
 }
-
-/** The kinds of rows that rollouts use. Each is named after its kind and a rollout's ID, or 0. */
-type RolloutRow = 'rollout' | 'tally' | 'rejections'
-
-export function loadRolloutRow(sql: Sql, kind: RolloutRow, id = 0): Uint8Array | null {
-  return read(sql, `${kind} ${id}`)
-}
-
-/** Deletes the row if `value` is null. */
-export function saveRolloutRow(
-  sql: Sql,
-  kind: RolloutRow,
-  id: number,
-  value: Uint8Array | null,
-): void {
-  if (value === null) sql.run('DELETE FROM member WHERE name = +?', `${kind} ${id}`)
-  else write(sql, `${kind} ${id}`, value)
-}
-
-export function loadRunningRollouts(sql: Sql): Uint8Array[] {
-  const query = "SELECT value FROM member WHERE name > 'rollout ' AND name < 'rollout!'"
-  return Array.from(sql.query(query), ([value]) => blob(value))
-}

@@ -27,7 +27,6 @@ export type DeadlineKind =
   | 'clusters'
   | 'absence'
   | 'keepWarm'
-  | 'rollouts'
 
 /**
  * Called in the alarm's turn once its deadline has passed. It must set its next deadline, if any.

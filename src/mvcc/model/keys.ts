@@ -44,12 +44,6 @@ export interface Span {
   readonly single: boolean
 }
 
-/** Those keys of some spans that pass a test. The spans may overlap. */
-export interface KeySelection {
-  readonly spans: readonly Span[]
-  includes(key: Uint8Array): boolean
-}
-
 /**
  * Converts etcd's key and range_end to a span (etcd server/etcdserver/txn/delete.go, mkGteRange).
  */
@@ -80,18 +74,4 @@ export function spanBytes({ start, end }: Span): number {
 /** Reports whether a span covers all keys. The empty key does not exist. */
 export function coversAllKeys({ start, end }: Span): boolean {
   return end === null && (start.length === 0 || (start.length === 1 && start[0] === 0))
-}
-
-const SLASH = 0x2f
-const ROLLOUT_FOLDER = new TextEncoder().encode('.rollout/')
-
-/** Returns the rest of a key that is directly in a folder named `.rollout`, and otherwise null. */
-export function rolloutKeyName(key: Uint8Array): string | null {
-  const end = key.lastIndexOf(SLASH) + 1
-  const start = end - ROLLOUT_FOLDER.length
-  const isInFolder =
-    start >= 0 &&
-    (start === 0 || key[start - 1] === SLASH) &&
-    ROLLOUT_FOLDER.every((byte, i) => key[start + i] === byte)
-  return isInFolder ? byteString(key.subarray(end)) : null
 }

@@ -12,13 +12,9 @@ export const Result = {
   FutureRevision: 6,
   RollbackTooLarge: 7,
   RollbackConflict: 8,
-  RolloutRunning: 9,
-  RolloutNotRunning: 10,
-  RolloutConflict: 11,
-  TooManyRollouts: 12,
-  CounterOutOfBounds: 13,
-  CounterOverflow: 14,
-  NotAnInteger: 15,
+  CounterOutOfBounds: 9,
+  CounterOverflow: 10,
+  NotAnInteger: 11,
   NoSpace: 20,
   Corrupt: 21,
   // 100 to 199 are reserved for auth (src/auth/results.ts).
@@ -46,14 +42,6 @@ export function resultToError(result: number): EtcdError | null {
       return Errors.rollbackTooLarge()
     case Result.RollbackConflict:
       return Errors.rollbackConflict()
-    case Result.RolloutRunning:
-      return Errors.rolloutRunning()
-    case Result.RolloutNotRunning:
-      return Errors.rolloutNotRunning()
-    case Result.RolloutConflict:
-      return Errors.rolloutConflict()
-    case Result.TooManyRollouts:
-      return Errors.tooManyRollouts()
     case Result.CounterOutOfBounds:
       return Errors.counterOutOfBounds()
     case Result.CounterOverflow:

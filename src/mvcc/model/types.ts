@@ -135,10 +135,6 @@ export interface RollbackRequest extends WithMessage {
   readonly dryRun: boolean
   /** If not 0, the rollback is rejected if it would undo a change made after this revision. */
   readonly ifUnchangedSince: number
-  /** Set for an entry of format 5 or older, which treats `.rollout/last` like any other key. */
-  readonly predatesRollouts?: true
-  /** Set for an entry of format 6 or older, which does the same with `_quorate/rollouts/`. */
-  readonly restoresResults?: true
 }
 
 export interface CompactionRequest {

@@ -8,7 +8,7 @@ import { EMPTY } from '../../base/bytes.ts'
 import { blob, rowCost } from '../../base/sql.ts'
 import { HISTORY_PAGE_EVENTS, HISTORY_PAGE_REVISIONS, PAGE_BYTES } from '../../limits.ts'
 import { following, higher, lower, type Revision, revision } from '../../types.ts'
-import { coversAllKeys, inSpan, type KeySelection, spanOf } from '../model/keys.ts'
+import { coversAllKeys, inSpan, type Span, spanOf } from '../model/keys.ts'
 import {
   CHANGES_LINKED_KEYS,
   CHANGES_SCANNED_ROWS,
@@ -41,7 +41,7 @@ const KEYS_PER_STEP = 256
 interface Query {
   readonly store: StoreState
   readonly request: HistoryRequest
-  readonly selection: KeySelection
+  readonly span: Span
   /** The newest revision to list. */
   readonly newest: Revision
   /** The compaction revision when the request started, or 0. */
@@ -58,15 +58,8 @@ interface VersionSource {
   readonly isSpent: boolean
 }
 
-/** `selection` replaces the request's range. */
-export function changesJob(
-  store: StoreState,
-  request: HistoryRequest,
-  selection: KeySelection = {
-    spans: [spanOf(request.key, request.rangeEnd)],
-    includes: () => true,
-  },
-): Job<HistoryPage> {
+export function changesJob(store: StoreState, request: HistoryRequest): Job<HistoryPage> {
+  const span = spanOf(request.key, request.rangeEnd)
   const current = store.readRevision(0)
   const compacted = higher(revision(0), store.compact.compacted)
   const newest = request.maxRevision > 0 ? lower(revision(request.maxRevision), current) : current
@@ -74,8 +67,8 @@ export function changesJob(
     compacted,
     () => store.checkReadable(compacted),
     function* (budget, responseSize): Work<HistoryPage> {
-      const query = { store, request, selection, newest, compacted, budget, responseSize }
-      const heads = selection.spans.some(coversAllKeys) ? null : yield* findNewestVersions(query)
+      const query = { store, request, span, newest, compacted, budget, responseSize }
+      const heads = coversAllKeys(span) ? null : yield* findNewestVersions(query)
       if (heads === null) store.flush()
       const source = heads === null ? new HistoryScan(query) : new LinkedVersions(query, heads)
       const page = yield* readPage(query, source)
@@ -124,14 +117,8 @@ function* readPage(q: Query, source: VersionSource): Work<Pick<HistoryPage, 'rev
   return end(0)
 }
 
-/** Returns the position of the first span that has a key, or -1 if the key is not selected. */
-function spanIndex({ spans, includes }: KeySelection, key: Uint8Array): number {
-  const index = spans.findIndex((span) => inSpan(key, span))
-  return index >= 0 && includes(key) ? index : -1
-}
-
-function isListed({ store, selection, compacted, budget }: Query, version: Version): boolean {
-  if (spanIndex(selection, version.key) < 0) return false
+function isListed({ store, span, compacted, budget }: Query, version: Version): boolean {
+  if (!inSpan(version.key, span)) return false
   if (version.rev > compacted) return true
   if (version.version === 0) return false
   budget.rows--
@@ -159,20 +146,19 @@ function* findNewestVersions(q: Query): Work<VersionRef[] | null> {
   const at = afterRevision(higher(newest, compacted))
   let heads: VersionRef[] = []
   let cost = 0
-  for (const [i, span] of q.selection.spans.entries())
-    for (const scan = new NewestScan(store, span); !scan.ended; ) {
-      yield* store.pause(budget)
-      const keys = scan.next(KEYS_PER_STEP, budget)
-      for (const { key, rev } of keys) {
-        cost += rowCost(key)
-        budget.rows -= rev > at.main ? rowCost(key) : rowCost(key) / VERSIONS_PER_ROW
-      }
-      if (cost > CHANGES_LINKED_KEYS) return null
-      const selected = keys.filter(({ key }) => spanIndex(q.selection, key) === i)
-      for (const ref of store.versions.refsAt(selected, at, budget))
-        if (ref !== null && ref.rev <= newest && isRetained(q, ref)) heads.push(ref)
-      heads = heads.sort(compareRefs).slice(-HISTORY_PAGE_EVENTS - 1)
+  const scan = new NewestScan(store, q.span)
+  while (!scan.ended) {
+    yield* store.pause(budget)
+    const keys = scan.next(KEYS_PER_STEP, budget)
+    for (const { key, rev } of keys) {
+      cost += rowCost(key)
+      budget.rows -= rev > at.main ? rowCost(key) : rowCost(key) / VERSIONS_PER_ROW
     }
+    if (cost > CHANGES_LINKED_KEYS) return null
+    for (const ref of store.versions.refsAt(keys, at, budget))
+      if (ref !== null && ref.rev <= newest && isRetained(q, ref)) heads.push(ref)
+    heads = heads.sort(compareRefs).slice(-HISTORY_PAGE_EVENTS - 1)
+  }
   return heads
 }
 

@@ -15,15 +15,8 @@ import {
 } from '../../lease/index.ts'
 import { REQUEST_WINDOW_ENTRIES, TWO_STATES_BYTES } from '../../limits.ts'
 import type { Sql } from '../../ports.ts'
-import {
-  type LeaseId,
-  type LogIndex,
-  type RequestId,
-  type Revision,
-  revision,
-} from '../../types.ts'
+import type { LeaseId, LogIndex, RequestId, Revision } from '../../types.ts'
 import { compactSlice } from '../compaction/compact.ts'
-import type { KeySelection } from '../model/keys.ts'
 import { spanOf } from '../model/keys.ts'
 import { LONG_CHANGES } from '../model/limits.ts'
 import type { VersionRef } from '../model/older-versions.ts'
@@ -243,13 +236,6 @@ export class Store {
     })
   }
 
-  /** Returns the revision of a key's last put, or 0 if it is absent. It ignores a partial entry. */
-  modRevision(key: Uint8Array): Revision {
-    const { versions, revision: current } = this.#state
-    const version = versions.at(key, afterRevision(current), false)
-    return version === null || version.version === 0 ? revision(0) : version.rev
-  }
-
   /**
    * Executes a read-only transaction at the current revision. `step` throws if one of etcd's checks
    * fails.
@@ -264,8 +250,8 @@ export class Store {
   }
 
   /** Lists one page of the changes to a range, newest first. */
-  changes(request: HistoryRequest, selection?: KeySelection): Job<HistoryPage> {
-    return changesJob(this.#state, request, selection)
+  changes(request: HistoryRequest): Job<HistoryPage> {
+    return changesJob(this.#state, request)
   }
 
   /** Lists the changes that a rollback would make, or throws the error that would reject it. */

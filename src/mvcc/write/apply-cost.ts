@@ -6,7 +6,7 @@ import { compareBytes, EMPTY } from '../../base/bytes.ts'
 import { listKeys } from '../../lease/index.ts'
 import { MAX_ROLLBACK_KEYS, MAX_SCAN_ROWS, SLICE_ROWS } from '../../limits.ts'
 import { type LeaseId, type Revision, revision } from '../../types.ts'
-import { inSpan, rolloutKeyName, type Span, spanOf } from '../model/keys.ts'
+import { type Span, spanOf } from '../model/keys.ts'
 import { QUERY_ROWS, SCAN_PAGE_ROWS } from '../model/limits.ts'
 import {
   CompareTarget,
@@ -22,7 +22,7 @@ import { afterRevision } from '../tables/versions.ts'
 import { COUNTER_BYTES } from './increment.ts'
 import { KeyBounds } from './key-bounds.ts'
 import { isSizeDecisive } from './plan.ts'
-import { planRollback, RESULT_SPAN } from './rollback.ts'
+import { planRollback } from './rollback.ts'
 
 /** A larger exempt scan counts as MAX_SCAN_ROWS, so that measuring it takes only one slice. */
 const MEASURED_EXEMPT_ROWS = SLICE_ROWS / 2
@@ -42,8 +42,6 @@ export interface WriteShape {
   operations: number
   /** The length of the longest key that the write may put, in bytes. */
   longestKey: number
-  /** Whether one of those keys is in `_quorate/rollouts/` or a folder named `.rollout`. */
-  putsRolloutKey: boolean
   /** How many rows the write may add to a later scan. */
   addedRows: number
   /** The keys of those rows. */
@@ -67,7 +65,6 @@ export function shapeOf(request: WriteRequest): WriteShape {
   const shape: WriteShape = {
     operations: 0,
     longestKey: 0,
-    putsRolloutKey: false,
     addedRows: 0,
     addedKeys: new KeyBounds(),
     limited: [],
@@ -139,7 +136,6 @@ function addToShape(shape: WriteShape, op: WriteRequest | RequestOp): void {
 
 function addPut(shape: WriteShape, key: Uint8Array, valueBytes: number): void {
   shape.longestKey = Math.max(shape.longestKey, key.length)
-  shape.putsRolloutKey ||= rolloutKeyName(key) !== null || inSpan(key, RESULT_SPAN)
   shape.addedRows += 1 + (key.length + valueBytes) / BYTES_PER_ROW
   shape.addedKeys.add(key)
 }

@@ -32,7 +32,7 @@ import { type JobState, removeJob, writeCompact, writeJob } from '../tables/meta
 import { encodeOrigin } from '../tables/origin.ts'
 import type { Budget } from '../tables/scan.ts'
 import { afterRevision } from '../tables/versions.ts'
-import { type ExecutionResult, execute, type FollowUp, type KeyRequest } from './execute.ts'
+import { type ExecutionResult, execute, type KeyRequest } from './execute.ts'
 import { checkPutPreconditions } from './plan.ts'
 
 /**
@@ -68,8 +68,7 @@ export interface Batch {
    * A write that changes more than LONG_CHANGES keys becomes visible only if `mayPublish` is true.
    * This way, it appears at the same point on every member, regardless of each member's budget.
    *
-   * If the entry has a `stamp`, the revision that it creates records its origin. An entry with a
-   * `followUp` is flushed with its batch, so that the caller can write rows of its own.
+   * If the entry has a `stamp`, the revision that it creates records its origin.
    */
   write(
     index: LogIndex,
@@ -78,7 +77,6 @@ export interface Batch {
     rowBudget: number,
     mayPublish?: boolean,
     stamp?: Stamp | null,
-    followUp?: FollowUp | null,
   ): WriteStep
   /** Records an entry as rejected because its caller is not authorized. */
   reject(index: LogIndex, requestId: RequestId | null, result: AuthResult): WriteStep
@@ -98,12 +96,6 @@ const NO_OPS: readonly OpOutcome[] = []
 const ONE_PUT: readonly OpOutcome[] = [{ sub: 0, changed: 1 }]
 
 type Collect = (version: Version) => void
-
-/** What an entry adds to its request. */
-interface Additions {
-  readonly stamp: Stamp | null
-  readonly followUp: FollowUp | null
-}
 
 /** A write in progress, from its first slice to its last. */
 interface RunningWrite {
@@ -152,13 +144,13 @@ export class SlicedWrite {
   step(
     index: LogIndex,
     request: KeyRequest,
-    additions: Additions,
+    stamp: Stamp | null,
     rowBudget: number,
     mayPublish: boolean,
     collect: Collect,
   ): ExecutionResult | 'slice' | 'held' {
     this.#collect = collect
-    const running = this.#running ?? this.#start(index, request, additions)
+    const running = this.#running ?? this.#start(index, request, stamp)
     if (running.index !== index)
       failInvariant(`entry ${running.index} is in progress, cannot apply ${index}`)
     this.#running = running
@@ -191,7 +183,7 @@ export class SlicedWrite {
     return this.#running !== null && this.#running.job.sub > 0 ? this.#running.job : null
   }
 
-  #start(index: LogIndex, request: KeyRequest, { stamp, followUp }: Additions): RunningWrite {
+  #start(index: LogIndex, request: KeyRequest, stamp: Stamp | null): RunningWrite {
     const store = this.#store
     if (store.job !== null && store.job.index !== index)
       failInvariant(`entry ${store.job.index} is in progress, cannot apply ${index}`)
@@ -210,7 +202,6 @@ export class SlicedWrite {
       job,
       resumed,
       origin: encodeOrigin(request, stamp),
-      followUp,
     }
     const running: RunningWrite = {
       index,
@@ -266,7 +257,6 @@ class ApplyBatch implements Batch {
     rowBudget: number,
     mayPublish = true,
     stamp: Stamp | null = null,
-    followUp: FollowUp | null = null,
   ): WriteStep {
     this.#beginEntry(index)
     const store = this.#store
@@ -274,9 +264,9 @@ class ApplyBatch implements Batch {
       case 'put':
         // A put with ignore_value rewrites the existing value, which may be large. It therefore has
         // to count against the budget.
-        return store.job === null && !request.ignoreValue && followUp === null
+        return store.job === null && !request.ignoreValue
           ? this.#put(requestId, request, stamp)
-          : this.#writeKeys(index, requestId, request, { stamp, followUp }, rowBudget, mayPublish)
+          : this.#writeKeys(index, requestId, request, stamp, rowBudget, mayPublish)
       case 'compaction':
         return this.#applyResult(requestId, this.#compaction(request))
       case 'leaseGrant':
@@ -284,14 +274,7 @@ class ApplyBatch implements Batch {
       case 'auth':
         return this.#auth(index, requestId, request.op)
       default:
-        return this.#writeKeys(
-          index,
-          requestId,
-          request,
-          { stamp, followUp },
-          rowBudget,
-          mayPublish,
-        )
+        return this.#writeKeys(index, requestId, request, stamp, rowBudget, mayPublish)
     }
   }
 
@@ -427,20 +410,15 @@ class ApplyBatch implements Batch {
     index: LogIndex,
     requestId: RequestId | null,
     request: KeyRequest,
-    additions: Additions,
+    stamp: Stamp | null,
     rowBudget: number,
     mayPublish: boolean,
   ): WriteStep {
     const store = this.#store
     // If a write spans several batches, subscribers read its events from the history.
     if (store.job !== null) this.#events = null
-    const executed = this.#sliced.step(
-      index,
-      request,
-      additions,
-      rowBudget,
-      mayPublish,
-      (version) => this.#collect(version),
+    const executed = this.#sliced.step(index, request, stamp, rowBudget, mayPublish, (version) =>
+      this.#collect(version),
     )
     if (executed === 'slice' || executed === 'held') {
       this.#state = 'stalled'
@@ -452,7 +430,6 @@ class ApplyBatch implements Batch {
     }
     if (request.kind === 'leaseRevoke' && executed.result === Result.Ok)
       this.#removeLease(request.id)
-    if (additions.followUp !== null) store.wroteRows = true
     const wrote = executed.ops.some((op) => op.changed > 0)
     this.#endEntry(requestId, executed.result, wrote)
     return this.#done(executed.result, wrote, executed.branches, executed.ops, this.#sliced.rows)

@@ -35,14 +35,6 @@ export type KeyRequest =
   | RollbackRequest
   | LeaseRevokeRequest
 
-/**
- * Returns the writes of single keys to add to the revision of a write that has succeeded, given the
- * branches that it took. Each is skipped if the write itself has changed its key.
- */
-export type FollowUp = (
-  branches: readonly boolean[],
-) => readonly (PutRequest | DeleteRangeRequest)[]
-
 export interface Execution {
   readonly store: StoreState
   readonly sink: ChangeSink
@@ -51,7 +43,6 @@ export interface Execution {
   readonly resumed: boolean
   /** The encoded origin of the new revision. */
   readonly origin: Uint8Array
-  readonly followUp: FollowUp | null
 }
 
 export interface ExecutionResult {
@@ -100,21 +91,6 @@ function done(
  */
 export function* execute(x: Execution, request: KeyRequest, budget: Budget): Work<ExecutionResult> {
   if (budget.bytes <= 0) yield
-  const executed = yield* executeRequest(x, request, budget)
-  if (x.followUp === null || executed.result !== Result.Ok) return executed
-  const { store, job } = x
-  for (const op of x.followUp(executed.branches)) {
-    const newest = store.versions.newest(op.key)
-    // After a restart, this also skips the writes that were made before it.
-    if (newest?.rev === job.revision) continue
-    if (op.kind === 'put') put(x, op, job.changed.length, budget)
-    else if (newest !== null && isLive(newest))
-      yield* removeSpan(x, spanOf(op.key, NO_KEY), job.changed.length, budget)
-  }
-  return done(executed.branches, job.changed, executed.ops)
-}
-
-function* executeRequest(x: Execution, request: KeyRequest, budget: Budget): Work<ExecutionResult> {
   switch (request.kind) {
     case 'put': {
       const result = checkPutPreconditions(

@@ -6,15 +6,13 @@
  *
  * A key that has a lease, now or at the earlier revision, belongs to the lease's holder and is
  * skipped. Deleting a held lock would admit a second holder, and restoring a released one would
- * block all waiters. The exception is the candidate of a 0.2.0 rollout, which is deleted.
- * The result of the last rollout is left as it is.
+ * block all waiters.
  */
 import { EMPTY, equalBytes } from '../../base/bytes.ts'
 import { rowCost } from '../../base/sql.ts'
 import { MAX_ROLLBACK_BYTES, MAX_ROLLBACK_KEYS } from '../../limits.ts'
-import { RESULT_KEY_PREFIX } from '../../rollout/index.ts'
 import { NO_LEASE, type Revision, revision } from '../../types.ts'
-import { inSpan, rolloutKeyName, spanOf } from '../model/keys.ts'
+import { spanOf } from '../model/keys.ts'
 import { SCAN_PAGE_ROWS, VERSIONS_PER_ROW } from '../model/limits.ts'
 import { Result, resultToError } from '../model/results.ts'
 import type {
@@ -37,12 +35,6 @@ import { afterRevision } from '../tables/versions.ts'
 const NO_REVISION = revision(0)
 /** Roughly how many rows it takes to read a key at two revisions. */
 const ROWS_PER_KEY = 4
-
-/** The keys that hold the results of rollouts. */
-export const RESULT_SPAN = spanOf(
-  new TextEncoder().encode(RESULT_KEY_PREFIX),
-  new TextEncoder().encode(RESULT_KEY_PREFIX.replace(/\/$/, '0')),
-)
 
 type RollbackOp = PutRequest | DeleteRangeRequest
 
@@ -73,22 +65,15 @@ export function* planRollback(
       yield* store.pause(budget)
       budget.rows -= rowCost(newest.key) / VERSIONS_PER_ROW
       budget.bytes -= newest.key.length
-      if (inSpan(newest.key, RESULT_SPAN) && !request.restoresResults) continue
-      const name = rolloutKeyName(newest.key)
-      if (name === 'last' && !request.predatesRollouts) continue
-      const mayBeTrial = name === 'candidate'
-      if (newest.rev <= target && !mayBeTrial) continue
+      if (newest.rev <= target) continue
       const now = readAt(store, newest.key, current, budget)
       // The key's row may show a later write, or this rollback's own before a restart.
-      if (now === null || (now.rev <= target && !(mayBeTrial && isLeased(ifLive(now))))) continue
+      if (now === null || now.rev <= target) continue
       if (++touched > MAX_ROLLBACK_KEYS) return rejected(Result.RollbackTooLarge)
-      const earlier = ifLive(readAt(store, newest.key, target, budget))
-      const isTrial = mayBeTrial && isLeased(ifLive(now) ?? earlier)
-      const wanted = isTrial ? null : earlier
+      const wanted = ifLive(readAt(store, newest.key, target, budget))
       const op = restore(ifLive(now), wanted)
       if (op === null) continue
-      if (isTrial) ops.push(op)
-      else if (isLeased(ifLive(now)) || isLeased(wanted)) skipped.push(op.key)
+      if (isLeased(ifLive(now)) || isLeased(wanted)) skipped.push(op.key)
       else {
         if (request.ifUnchangedSince !== 0 && now.rev > request.ifUnchangedSince)
           return rejected(Result.RollbackConflict)

@@ -42,7 +42,6 @@ export interface Messages {
     readonly lifetimeMs: bigint
     readonly unchanged: boolean
     readonly stale: boolean
-    readonly trial?: Messages['Trial']
   }
   RangeResponse: {
     readonly header?: Messages['ResponseHeader']
@@ -180,105 +179,12 @@ export interface Messages {
     readonly prefixes: readonly Uint8Array[]
     readonly more: boolean
   }
-  RolloutChange: {
-    readonly field: string
-    readonly value: Uint8Array
-    readonly modRevision: bigint
-  }
-  StartRolloutRequest: {
-    readonly prefix: Uint8Array
-    readonly changes: readonly Messages['RolloutChange'][]
-    readonly message: string
-    readonly stages: readonly number[]
-    readonly bakeSeconds: number
-    readonly deadlineSeconds: number
-    readonly minUsers: number
-    readonly ignore: readonly string[]
-    readonly guarded: boolean
-    readonly companion?: Messages['KeyValue']
-  }
-  StartRolloutResponse: {
-    readonly header?: Messages['ResponseHeader']
-    readonly id: bigint
-  }
-  EndRolloutRequest: {
-    readonly prefix: Uint8Array
-    readonly id: bigint
-    readonly promote: boolean
-    readonly message: string
-  }
-  EndRolloutResponse: {
-    readonly header?: Messages['ResponseHeader']
-  }
-  GetRolloutRequest: {
-    readonly prefix: Uint8Array
-    readonly serializable: boolean
-  }
-  GetRolloutResponse: {
-    readonly header?: Messages['ResponseHeader']
-    readonly rollout?: Messages['Rollout']
-    readonly rejections: readonly Messages['Rejection'][]
-  }
-  Rollout: {
-    readonly id: bigint
-    readonly state: number
-    readonly changes: readonly Messages['RolloutChange'][]
-    readonly user: string
-    readonly message: string
-    readonly startedAt: bigint
-    readonly deadline: bigint
-    readonly stages: readonly number[]
-    readonly percent: number
-    readonly reason: string
-    readonly trial?: Messages['RolloutGroup']
-    readonly control?: Messages['RolloutGroup']
-    readonly revision: bigint
-    readonly summary: string
-    readonly prefix: Uint8Array
-    readonly hashes: readonly string[]
-    readonly overridden: boolean
-  }
-  RolloutGroup: {
-    readonly users: number
-    readonly errorPpm: number
-    readonly clientErrorPpm: number
-    readonly redirectPpm: number
-    readonly latencyMs: number
-  }
-  Trial: {
-    readonly id: bigint
-    readonly step: number
-    readonly percent: number
-    readonly trialOneIn: number
-    readonly controlOneIn: number
-    readonly changes: readonly Messages['RolloutChange'][]
-  }
-  ReportRolloutRequest: {
-    readonly prefix: Uint8Array
-    readonly id: bigint
-    readonly step: number
-    readonly user: number
-    readonly trial: boolean
-    readonly outcome: number
-    readonly fieldsRead: number
-    readonly durationMs: number
-    readonly rejections: readonly Messages['Rejection'][]
-    readonly route: string
-  }
-  ReportRolloutResponse: {
-  }
-  Rejection: {
-    readonly field: string
-    readonly modRevision: bigint
-    readonly reason: string
-  }
   HistoryRequest: {
     readonly key: Uint8Array
     readonly rangeEnd: Uint8Array
     readonly maxRevision: bigint
     readonly limit: bigint
     readonly keysOnly: boolean
-    readonly rolloutsOnly: boolean
   }
   RevisionChanges: {
     readonly revision: bigint
@@ -289,7 +195,6 @@ export interface Messages {
     readonly restoredRevision: bigint
     readonly events: readonly Messages['Event'][]
     readonly truncated: boolean
-    readonly rollouts: readonly Messages['Rollout'][]
   }
   HistoryResponse: {
     readonly header?: Messages['ResponseHeader']
@@ -775,7 +680,6 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'lifetime_ms', number: 1, type: 'int64' },
     { name: 'unchanged', number: 2, type: 'bool' },
     { name: 'stale', number: 3, type: 'bool' },
-    { name: 'trial', number: 4, type: 'Trial' },
   ],
   RangeResponse: [
     { name: 'header', number: 1, type: 'ResponseHeader' },
@@ -913,105 +817,12 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'prefixes', number: 4, type: 'bytes', repeated: true },
     { name: 'more', number: 5, type: 'bool' },
   ],
-  RolloutChange: [
-    { name: 'field', number: 1, type: 'string' },
-    { name: 'value', number: 2, type: 'bytes' },
-    { name: 'mod_revision', number: 3, type: 'int64' },
-  ],
-  StartRolloutRequest: [
-    { name: 'prefix', number: 1, type: 'bytes' },
-    { name: 'changes', number: 2, type: 'RolloutChange', repeated: true },
-    { name: 'message', number: 3, type: 'string' },
-    { name: 'stages', number: 4, type: 'uint32', repeated: true },
-    { name: 'bake_seconds', number: 5, type: 'uint32' },
-    { name: 'deadline_seconds', number: 6, type: 'uint32' },
-    { name: 'min_users', number: 7, type: 'uint32' },
-    { name: 'ignore', number: 8, type: 'string', repeated: true },
-    { name: 'guarded', number: 9, type: 'bool' },
-    { name: 'companion', number: 10, type: 'KeyValue' },
-  ],
-  StartRolloutResponse: [
-    { name: 'header', number: 1, type: 'ResponseHeader' },
-    { name: 'id', number: 2, type: 'int64' },
-  ],
-  EndRolloutRequest: [
-    { name: 'prefix', number: 1, type: 'bytes' },
-    { name: 'id', number: 2, type: 'int64' },
-    { name: 'promote', number: 3, type: 'bool' },
-    { name: 'message', number: 4, type: 'string' },
-  ],
-  EndRolloutResponse: [
-    { name: 'header', number: 1, type: 'ResponseHeader' },
-  ],
-  GetRolloutRequest: [
-    { name: 'prefix', number: 1, type: 'bytes' },
-    { name: 'serializable', number: 2, type: 'bool' },
-  ],
-  GetRolloutResponse: [
-    { name: 'header', number: 1, type: 'ResponseHeader' },
-    { name: 'rollout', number: 2, type: 'Rollout' },
-    { name: 'rejections', number: 3, type: 'Rejection', repeated: true },
-  ],
-  Rollout: [
-    { name: 'id', number: 1, type: 'int64' },
-    { name: 'state', number: 2, type: 'State' },
-    { name: 'changes', number: 3, type: 'RolloutChange', repeated: true },
-    { name: 'user', number: 4, type: 'string' },
-    { name: 'message', number: 5, type: 'string' },
-    { name: 'started_at', number: 6, type: 'int64' },
-    { name: 'deadline', number: 7, type: 'int64' },
-    { name: 'stages', number: 8, type: 'uint32', repeated: true },
-    { name: 'percent', number: 9, type: 'uint32' },
-    { name: 'reason', number: 10, type: 'string' },
-    { name: 'trial', number: 11, type: 'RolloutGroup' },
-    { name: 'control', number: 12, type: 'RolloutGroup' },
-    { name: 'revision', number: 13, type: 'int64' },
-    { name: 'summary', number: 14, type: 'string' },
-    { name: 'prefix', number: 20, type: 'bytes' },
-    { name: 'hashes', number: 21, type: 'string', repeated: true },
-    { name: 'overridden', number: 22, type: 'bool' },
-  ],
-  RolloutGroup: [
-    { name: 'users', number: 1, type: 'uint32' },
-    { name: 'error_ppm', number: 2, type: 'uint32' },
-    { name: 'client_error_ppm', number: 3, type: 'uint32' },
-    { name: 'redirect_ppm', number: 4, type: 'uint32' },
-    { name: 'latency_ms', number: 5, type: 'uint32' },
-  ],
-  Trial: [
-    { name: 'id', number: 1, type: 'int64' },
-    { name: 'step', number: 2, type: 'uint32' },
-    { name: 'percent', number: 3, type: 'uint32' },
-    { name: 'trial_one_in', number: 4, type: 'uint32' },
-    { name: 'control_one_in', number: 5, type: 'uint32' },
-    { name: 'changes', number: 6, type: 'RolloutChange', repeated: true },
-  ],
-  ReportRolloutRequest: [
-    { name: 'prefix', number: 1, type: 'bytes' },
-    { name: 'id', number: 2, type: 'int64' },
-    { name: 'step', number: 3, type: 'uint32' },
-    { name: 'user', number: 4, type: 'uint32' },
-    { name: 'trial', number: 5, type: 'bool' },
-    { name: 'outcome', number: 6, type: 'Outcome' },
-    { name: 'fields_read', number: 7, type: 'uint32' },
-    { name: 'duration_ms', number: 8, type: 'uint32' },
-    { name: 'rejections', number: 9, type: 'Rejection', repeated: true },
-    { name: 'route', number: 10, type: 'string' },
-  ],
-  ReportRolloutResponse: [
-  ],
-  Rejection: [
-    { name: 'field', number: 1, type: 'string' },
-    { name: 'mod_revision', number: 2, type: 'int64' },
-    { name: 'reason', number: 3, type: 'string' },
-  ],
   HistoryRequest: [
     { name: 'key', number: 1, type: 'bytes' },
     { name: 'range_end', number: 2, type: 'bytes' },
     { name: 'max_revision', number: 3, type: 'int64' },
     { name: 'limit', number: 4, type: 'int64' },
     { name: 'keys_only', number: 5, type: 'bool' },
-    { name: 'rollouts_only', number: 6, type: 'bool' },
   ],
   RevisionChanges: [
     { name: 'revision', number: 1, type: 'int64' },
@@ -1022,7 +833,6 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'restored_revision', number: 6, type: 'int64' },
     { name: 'events', number: 7, type: 'Event', repeated: true },
     { name: 'truncated', number: 8, type: 'bool' },
-    { name: 'rollouts', number: 9, type: 'Rollout', repeated: true },
   ],
   HistoryResponse: [
     { name: 'header', number: 1, type: 'ResponseHeader' },
@@ -1465,8 +1275,6 @@ export const ENUMS: Readonly<Record<string, readonly string[]>> = {
   CompareTarget: [ 'VERSION', 'CREATE', 'MOD', 'VALUE', 'LEASE' ],
   EventType: [ 'PUT', 'DELETE' ],
   FilterType: [ 'NOPUT', 'NODELETE' ],
-  State: [ 'RUNNING', 'PROMOTED', 'ABORTED' ],
-  Outcome: [ 'STARTED', 'OK', 'ERROR', 'CLIENT_ERROR', 'REDIRECT', 'ANONYMOUS' ],
   Cause: [ 'REQUEST', 'LEASE_REVOKED', 'LEASE_EXPIRED', 'ROLLBACK' ],
   AlarmAction: [ 'GET', 'ACTIVATE', 'DEACTIVATE' ],
   DowngradeAction: [ 'VALIDATE', 'ENABLE', 'CANCEL' ],

@@ -245,21 +245,6 @@ export namespace quorate {
             /** GET_SCHEMA value */
             GET_SCHEMA = 280,
 
-            /** START_ROLLOUT value */
-            START_ROLLOUT = 292,
-
-            /** END_ROLLOUT value */
-            END_ROLLOUT = 293,
-
-            /** GET_ROLLOUT value */
-            GET_ROLLOUT = 294,
-
-            /** REPORT_ROLLOUT value */
-            REPORT_ROLLOUT = 295,
-
-            /** STEP_ROLLOUT value */
-            STEP_ROLLOUT = 296,
-
             /** INCREMENT_TXN value */
             INCREMENT_TXN = 300
         }
@@ -5493,9 +5478,6 @@ export namespace quorate {
             /** SnapshotStep clusters. */
             clusters?: (quorate.member.Clusters.$Properties|null);
 
-            /** SnapshotStep rollouts. */
-            rollouts: Uint8Array[];
-
             /**
              * Encodes the specified SnapshotStep message. Does not implicitly {@link quorate.member.SnapshotStep.verify|verify} messages.
              * @param message SnapshotStep message or plain object to encode
@@ -5543,9 +5525,6 @@ export namespace quorate {
 
                 /** SnapshotStep clusters */
                 clusters?: (quorate.member.Clusters.$Properties|null);
-
-                /** SnapshotStep rollouts */
-                rollouts?: (Uint8Array[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6847,12 +6826,6 @@ export namespace quorate {
             /** LogEntry rollback. */
             rollback?: (Uint8Array|null);
 
-            /** LogEntry startRollout. */
-            startRollout?: (Uint8Array|null);
-
-            /** LogEntry stepRollout. */
-            stepRollout?: (Uint8Array|null);
-
             /** LogEntry time. */
             time: (number|Long);
 
@@ -6869,7 +6842,7 @@ export namespace quorate {
             authRevision: (number|Long);
 
             /** LogEntry request. */
-            request?: ("put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"|"settlement"|"rollback"|"startRollout"|"stepRollout");
+            request?: ("put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"|"settlement"|"rollback");
 
             /**
              * Encodes the specified LogEntry message. Does not implicitly {@link quorate.member.LogEntry.verify|verify} messages.
@@ -6946,12 +6919,6 @@ export namespace quorate {
                 /** LogEntry rollback */
                 rollback?: (Uint8Array|null);
 
-                /** LogEntry startRollout */
-                startRollout?: (Uint8Array|null);
-
-                /** LogEntry stepRollout */
-                stepRollout?: (Uint8Array|null);
-
                 /** LogEntry time */
                 time?: (number|Long|null);
 
@@ -6968,7 +6935,7 @@ export namespace quorate {
                 authRevision?: (number|Long|null);
 
                 /** LogEntry request */
-                request?: ("put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"|"settlement"|"rollback"|"startRollout"|"stepRollout");
+                request?: ("put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"|"settlement"|"rollback");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6993,8 +6960,6 @@ export namespace quorate {
               clusters?: Uint8Array|null;
               settlement?: quorate.member.SettlementEntry.$Shape|null;
               rollback?: Uint8Array|null;
-              startRollout?: Uint8Array|null;
-              stepRollout?: Uint8Array|null;
               time?: number|Long|null;
               granted?: number|Long|null;
               firstLease?: number|Long|null;
@@ -7002,7 +6967,7 @@ export namespace quorate {
               authRevision?: number|Long|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ request?: undefined; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "put"; put: Uint8Array; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "deleteRange"; put?: null; deleteRange: Uint8Array; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "txn"; put?: null; deleteRange?: null; txn: Uint8Array; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "compaction"; put?: null; deleteRange?: null; txn?: null; compaction: Uint8Array; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "leaseGrant"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant: Uint8Array; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "leaseRevoke"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke: Uint8Array; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "auth"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth: quorate.member.AuthEntry.$Shape; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "alarm"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm: Uint8Array; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "downgrade"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade: Uint8Array; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "raiseFormat"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat: number; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "clusters"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters: Uint8Array; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "settlement"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement: quorate.member.SettlementEntry.$Shape; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "rollback"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback: Uint8Array; startRollout?: null; stepRollout?: null }|{ request?: "startRollout"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout: Uint8Array; stepRollout?: null }|{ request?: "stepRollout"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout: Uint8Array })
+              ({ request?: undefined; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "put"; put: Uint8Array; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "deleteRange"; put?: null; deleteRange: Uint8Array; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "txn"; put?: null; deleteRange?: null; txn: Uint8Array; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "compaction"; put?: null; deleteRange?: null; txn?: null; compaction: Uint8Array; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "leaseGrant"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant: Uint8Array; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "leaseRevoke"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke: Uint8Array; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "auth"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth: quorate.member.AuthEntry.$Shape; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "alarm"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm: Uint8Array; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "downgrade"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade: Uint8Array; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "raiseFormat"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat: number; clusters?: null; settlement?: null; rollback?: null }|{ request?: "clusters"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters: Uint8Array; settlement?: null; rollback?: null }|{ request?: "settlement"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement: quorate.member.SettlementEntry.$Shape; rollback?: null }|{ request?: "rollback"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback: Uint8Array })
             );
         }
 
@@ -7130,241 +7095,6 @@ export namespace quorate {
 
             /** Shape of a SettlementEntry. */
             type $Shape = quorate.member.SettlementEntry.$Properties;
-        }
-
-        /**
-         * Properties of a RunningRollout.
-         * @deprecated Use quorate.member.RunningRollout.$Properties instead.
-         */
-        interface IRunningRollout extends quorate.member.RunningRollout.$Properties {
-        }
-
-        /** Represents a RunningRollout. */
-        class RunningRollout {
-
-            /**
-             * Constructs a new RunningRollout.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: quorate.member.RunningRollout.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** RunningRollout id. */
-            id: (number|Long);
-
-            /** RunningRollout start. */
-            start: Uint8Array;
-
-            /** RunningRollout user. */
-            user: string;
-
-            /** RunningRollout startedAt. */
-            startedAt: (number|Long);
-
-            /** RunningRollout step. */
-            step: number;
-
-            /** RunningRollout stage. */
-            stage: number;
-
-            /** RunningRollout trialOneIn. */
-            trialOneIn: number;
-
-            /** RunningRollout controlOneIn. */
-            controlOneIn: number;
-
-            /** RunningRollout stepStartedAt. */
-            stepStartedAt: (number|Long);
-
-            /** RunningRollout revokedInFormat. */
-            revokedInFormat: number;
-
-            /**
-             * Encodes the specified RunningRollout message. Does not implicitly {@link quorate.member.RunningRollout.verify|verify} messages.
-             * @param message RunningRollout message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: quorate.member.RunningRollout.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a RunningRollout message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {quorate.member.RunningRollout & quorate.member.RunningRollout.$Shape} RunningRollout
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.RunningRollout & quorate.member.RunningRollout.$Shape;
-        }
-
-        namespace RunningRollout {
-
-            /** Properties of a RunningRollout. */
-            interface $Properties {
-
-                /** RunningRollout id */
-                id?: (number|Long|null);
-
-                /** RunningRollout start */
-                start?: (Uint8Array|null);
-
-                /** RunningRollout user */
-                user?: (string|null);
-
-                /** RunningRollout startedAt */
-                startedAt?: (number|Long|null);
-
-                /** RunningRollout step */
-                step?: (number|null);
-
-                /** RunningRollout stage */
-                stage?: (number|null);
-
-                /** RunningRollout trialOneIn */
-                trialOneIn?: (number|null);
-
-                /** RunningRollout controlOneIn */
-                controlOneIn?: (number|null);
-
-                /** RunningRollout stepStartedAt */
-                stepStartedAt?: (number|Long|null);
-
-                /** RunningRollout revokedInFormat */
-                revokedInFormat?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a RunningRollout. */
-            type $Shape = quorate.member.RunningRollout.$Properties;
-        }
-
-        /**
-         * Properties of a RolloutStep.
-         * @deprecated Use quorate.member.RolloutStep.$Properties instead.
-         */
-        interface IRolloutStep extends quorate.member.RolloutStep.$Properties {
-        }
-
-        /** Represents a RolloutStep. */
-        class RolloutStep {
-
-            /**
-             * Constructs a new RolloutStep.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: quorate.member.RolloutStep.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** RolloutStep prefix. */
-            prefix: Uint8Array;
-
-            /** RolloutStep id. */
-            id: (number|Long);
-
-            /** RolloutStep step. */
-            step: number;
-
-            /** RolloutStep action. */
-            action: quorate.member.RolloutStep.Action;
-
-            /** RolloutStep stage. */
-            stage: number;
-
-            /** RolloutStep trialOneIn. */
-            trialOneIn: number;
-
-            /** RolloutStep controlOneIn. */
-            controlOneIn: number;
-
-            /** RolloutStep reason. */
-            reason: string;
-
-            /** RolloutStep figures. */
-            figures: Uint8Array;
-
-            /** RolloutStep schemaRevision. */
-            schemaRevision: (number|Long);
-
-            /**
-             * Encodes the specified RolloutStep message. Does not implicitly {@link quorate.member.RolloutStep.verify|verify} messages.
-             * @param message RolloutStep message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: quorate.member.RolloutStep.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a RolloutStep message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {quorate.member.RolloutStep & quorate.member.RolloutStep.$Shape} RolloutStep
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.RolloutStep & quorate.member.RolloutStep.$Shape;
-        }
-
-        namespace RolloutStep {
-
-            /** Properties of a RolloutStep. */
-            interface $Properties {
-
-                /** RolloutStep prefix */
-                prefix?: (Uint8Array|null);
-
-                /** RolloutStep id */
-                id?: (number|Long|null);
-
-                /** RolloutStep step */
-                step?: (number|null);
-
-                /** RolloutStep action */
-                action?: (quorate.member.RolloutStep.Action|null);
-
-                /** RolloutStep stage */
-                stage?: (number|null);
-
-                /** RolloutStep trialOneIn */
-                trialOneIn?: (number|null);
-
-                /** RolloutStep controlOneIn */
-                controlOneIn?: (number|null);
-
-                /** RolloutStep reason */
-                reason?: (string|null);
-
-                /** RolloutStep figures */
-                figures?: (Uint8Array|null);
-
-                /** RolloutStep schemaRevision */
-                schemaRevision?: (number|Long|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a RolloutStep. */
-            type $Shape = quorate.member.RolloutStep.$Properties;
-
-            /** Action enum. */
-            enum Action {
-
-                /** CONTINUE value */
-                CONTINUE = 0,
-
-                /** PROMOTE value */
-                PROMOTE = 1,
-
-                /** ABORT value */
-                ABORT = 2
-            }
         }
 
         /**

@@ -109,11 +109,6 @@ export const quorate = $root.quorate = (() => {
          * @property {number} HISTORY=270 HISTORY value
          * @property {number} ROLLBACK=271 ROLLBACK value
          * @property {number} GET_SCHEMA=280 GET_SCHEMA value
-         * @property {number} START_ROLLOUT=292 START_ROLLOUT value
-         * @property {number} END_ROLLOUT=293 END_ROLLOUT value
-         * @property {number} GET_ROLLOUT=294 GET_ROLLOUT value
-         * @property {number} REPORT_ROLLOUT=295 REPORT_ROLLOUT value
-         * @property {number} STEP_ROLLOUT=296 STEP_ROLLOUT value
          * @property {number} INCREMENT_TXN=300 INCREMENT_TXN value
          */
         member.Method = (function() {
@@ -196,11 +191,6 @@ export const quorate = $root.quorate = (() => {
             values[valuesById[270] = "HISTORY"] = 270;
             values[valuesById[271] = "ROLLBACK"] = 271;
             values[valuesById[280] = "GET_SCHEMA"] = 280;
-            values[valuesById[292] = "START_ROLLOUT"] = 292;
-            values[valuesById[293] = "END_ROLLOUT"] = 293;
-            values[valuesById[294] = "GET_ROLLOUT"] = 294;
-            values[valuesById[295] = "REPORT_ROLLOUT"] = 295;
-            values[valuesById[296] = "STEP_ROLLOUT"] = 296;
             values[valuesById[300] = "INCREMENT_TXN"] = 300;
             return values;
         })();
@@ -14180,7 +14170,6 @@ export const quorate = $root.quorate = (() => {
              * @property {Uint8Array|null} [data] SnapshotStep data
              * @property {quorate.member.Flags.$Properties|null} [flags] SnapshotStep flags
              * @property {quorate.member.Clusters.$Properties|null} [clusters] SnapshotStep clusters
-             * @property {Array.<Uint8Array>|null} [rollouts] SnapshotStep rollouts
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -14206,7 +14195,6 @@ export const quorate = $root.quorate = (() => {
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
             const SnapshotStep = function (properties) {
-                this.rollouts = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -14278,14 +14266,6 @@ export const quorate = $root.quorate = (() => {
             SnapshotStep.prototype.clusters = null;
 
             /**
-             * SnapshotStep rollouts.
-             * @member {Array.<Uint8Array>} rollouts
-             * @memberof quorate.member.SnapshotStep
-             * @instance
-             */
-            SnapshotStep.prototype.rollouts = $util.emptyArray;
-
-            /**
              * Encodes the specified SnapshotStep message. Does not implicitly {@link quorate.member.SnapshotStep.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.SnapshotStep
@@ -14317,9 +14297,6 @@ export const quorate = $root.quorate = (() => {
                     $root.quorate.member.Flags.encode(message.flags, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                 if (message.clusters != null && $Object.hasOwnProperty.call(message, "clusters"))
                     $root.quorate.member.Clusters.encode(message.clusters, writer.uint32(/* id 50, wireType 2 =*/402).fork(), _depth + 1).ldelim();
-                if (message.rollouts != null && message.rollouts.length)
-                    for (let i = 0; i < message.rollouts.length; ++i)
-                        writer.uint32(/* id 290, wireType 2 =*/2322).bytes(message.rollouts[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14422,14 +14399,6 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 2)
                                 break;
                             message.clusters = $root.quorate.member.Clusters.decode(reader, reader.size(), $undefined, _depth + 1, message.clusters);
-                            continue;
-                        }
-                    case 290: {
-                            if (wireType !== 2)
-                                break;
-                            if (!(message.rollouts && message.rollouts.length))
-                                message.rollouts = [];
-                            message.rollouts.push(reader.bytes());
                             continue;
                         }
                     }
@@ -17694,14 +17663,12 @@ export const quorate = $root.quorate = (() => {
              * @property {Uint8Array|null} [clusters] LogEntry clusters
              * @property {quorate.member.SettlementEntry.$Properties|null} [settlement] LogEntry settlement
              * @property {Uint8Array|null} [rollback] LogEntry rollback
-             * @property {Uint8Array|null} [startRollout] LogEntry startRollout
-             * @property {Uint8Array|null} [stepRollout] LogEntry stepRollout
              * @property {number|Long|null} [time] LogEntry time
              * @property {number|Long|null} [granted] LogEntry granted
              * @property {number|Long|null} [firstLease] LogEntry firstLease
              * @property {string|null} [user] LogEntry user
              * @property {number|Long|null} [authRevision] LogEntry authRevision
-             * @property {"put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"|"settlement"|"rollback"|"startRollout"|"stepRollout"} [request] LogEntry request
+             * @property {"put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"|"settlement"|"rollback"} [request] LogEntry request
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -17733,8 +17700,6 @@ export const quorate = $root.quorate = (() => {
              *   clusters?: Uint8Array|null;
              *   settlement?: quorate.member.SettlementEntry.$Shape|null;
              *   rollback?: Uint8Array|null;
-             *   startRollout?: Uint8Array|null;
-             *   stepRollout?: Uint8Array|null;
              *   time?: number|Long|null;
              *   granted?: number|Long|null;
              *   firstLease?: number|Long|null;
@@ -17742,7 +17707,7 @@ export const quorate = $root.quorate = (() => {
              *   authRevision?: number|Long|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
-             *   ({ request?: undefined; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "put"; put: Uint8Array; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "deleteRange"; put?: null; deleteRange: Uint8Array; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "txn"; put?: null; deleteRange?: null; txn: Uint8Array; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "compaction"; put?: null; deleteRange?: null; txn?: null; compaction: Uint8Array; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "leaseGrant"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant: Uint8Array; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "leaseRevoke"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke: Uint8Array; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "auth"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth: quorate.member.AuthEntry.$Shape; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "alarm"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm: Uint8Array; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "downgrade"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade: Uint8Array; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "raiseFormat"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat: number; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "clusters"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters: Uint8Array; settlement?: null; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "settlement"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement: quorate.member.SettlementEntry.$Shape; rollback?: null; startRollout?: null; stepRollout?: null }|{ request?: "rollback"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback: Uint8Array; startRollout?: null; stepRollout?: null }|{ request?: "startRollout"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout: Uint8Array; stepRollout?: null }|{ request?: "stepRollout"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null; startRollout?: null; stepRollout: Uint8Array })
+             *   ({ request?: undefined; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "put"; put: Uint8Array; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "deleteRange"; put?: null; deleteRange: Uint8Array; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "txn"; put?: null; deleteRange?: null; txn: Uint8Array; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "compaction"; put?: null; deleteRange?: null; txn?: null; compaction: Uint8Array; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "leaseGrant"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant: Uint8Array; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "leaseRevoke"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke: Uint8Array; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "auth"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth: quorate.member.AuthEntry.$Shape; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "alarm"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm: Uint8Array; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "downgrade"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade: Uint8Array; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "raiseFormat"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat: number; clusters?: null; settlement?: null; rollback?: null }|{ request?: "clusters"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters: Uint8Array; settlement?: null; rollback?: null }|{ request?: "settlement"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement: quorate.member.SettlementEntry.$Shape; rollback?: null }|{ request?: "rollback"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback: Uint8Array })
              * )} quorate.member.LogEntry.$Shape
              */
 
@@ -17898,22 +17863,6 @@ export const quorate = $root.quorate = (() => {
             LogEntry.prototype.rollback = null;
 
             /**
-             * LogEntry startRollout.
-             * @member {Uint8Array|null|undefined} startRollout
-             * @memberof quorate.member.LogEntry
-             * @instance
-             */
-            LogEntry.prototype.startRollout = null;
-
-            /**
-             * LogEntry stepRollout.
-             * @member {Uint8Array|null|undefined} stepRollout
-             * @memberof quorate.member.LogEntry
-             * @instance
-             */
-            LogEntry.prototype.stepRollout = null;
-
-            /**
              * LogEntry time.
              * @member {number|Long} time
              * @memberof quorate.member.LogEntry
@@ -17958,12 +17907,12 @@ export const quorate = $root.quorate = (() => {
 
             /**
              * LogEntry request.
-             * @member {"put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"|"settlement"|"rollback"|"startRollout"|"stepRollout"|undefined} request
+             * @member {"put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"|"settlement"|"rollback"|undefined} request
              * @memberof quorate.member.LogEntry
              * @instance
              */
             $Object.defineProperty(LogEntry.prototype, "request", {
-                get: $util.oneOfGetter($oneOfFields = ["put", "deleteRange", "txn", "compaction", "leaseGrant", "leaseRevoke", "auth", "alarm", "downgrade", "raiseFormat", "clusters", "settlement", "rollback", "startRollout", "stepRollout"]),
+                get: $util.oneOfGetter($oneOfFields = ["put", "deleteRange", "txn", "compaction", "leaseGrant", "leaseRevoke", "auth", "alarm", "downgrade", "raiseFormat", "clusters", "settlement", "rollback"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -18025,10 +17974,6 @@ export const quorate = $root.quorate = (() => {
                     $root.quorate.member.SettlementEntry.encode(message.settlement, writer.uint32(/* id 250, wireType 2 =*/2002).fork(), _depth + 1).ldelim();
                 if (message.rollback != null && $Object.hasOwnProperty.call(message, "rollback"))
                     writer.uint32(/* id 270, wireType 2 =*/2162).bytes(message.rollback);
-                if (message.startRollout != null && $Object.hasOwnProperty.call(message, "startRollout"))
-                    writer.uint32(/* id 290, wireType 2 =*/2322).bytes(message.startRollout);
-                if (message.stepRollout != null && $Object.hasOwnProperty.call(message, "stepRollout"))
-                    writer.uint32(/* id 291, wireType 2 =*/2330).bytes(message.stepRollout);
                 if (message.firstLease != null && $Object.hasOwnProperty.call(message, "firstLease") && (typeof message.firstLease === "object" ? message.firstLease.low || message.firstLease.high : message.firstLease !== 0))
                     writer.uint32(/* id 300, wireType 0 =*/2400).uint64(message.firstLease);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -18200,20 +18145,6 @@ export const quorate = $root.quorate = (() => {
                                 break;
                             message.rollback = reader.bytes();
                             message.request = "rollback";
-                            continue;
-                        }
-                    case 290: {
-                            if (wireType !== 2)
-                                break;
-                            message.startRollout = reader.bytes();
-                            message.request = "startRollout";
-                            continue;
-                        }
-                    case 291: {
-                            if (wireType !== 2)
-                                break;
-                            message.stepRollout = reader.bytes();
-                            message.request = "stepRollout";
                             continue;
                         }
                     case 10: {
@@ -18591,654 +18522,6 @@ export const quorate = $root.quorate = (() => {
             };
 
             return SettlementEntry;
-        })();
-
-        member.RunningRollout = (function() {
-
-            /**
-             * Properties of a RunningRollout.
-             * @typedef {Object} quorate.member.RunningRollout.$Properties
-             * @property {number|Long|null} [id] RunningRollout id
-             * @property {Uint8Array|null} [start] RunningRollout start
-             * @property {string|null} [user] RunningRollout user
-             * @property {number|Long|null} [startedAt] RunningRollout startedAt
-             * @property {number|null} [step] RunningRollout step
-             * @property {number|null} [stage] RunningRollout stage
-             * @property {number|null} [trialOneIn] RunningRollout trialOneIn
-             * @property {number|null} [controlOneIn] RunningRollout controlOneIn
-             * @property {number|Long|null} [stepStartedAt] RunningRollout stepStartedAt
-             * @property {number|null} [revokedInFormat] RunningRollout revokedInFormat
-             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
-             */
-
-            /**
-             * Properties of a RunningRollout.
-             * @memberof quorate.member
-             * @interface IRunningRollout
-             * @augments quorate.member.RunningRollout.$Properties
-             * @deprecated Use quorate.member.RunningRollout.$Properties instead.
-             */
-
-            /**
-             * Shape of a RunningRollout.
-             * @typedef {quorate.member.RunningRollout.$Properties} quorate.member.RunningRollout.$Shape
-             */
-
-            /**
-             * Constructs a new RunningRollout.
-             * @memberof quorate.member
-             * @classdesc Represents a RunningRollout.
-             * @constructor
-             * @param {quorate.member.RunningRollout.$Properties=} [properties] Properties to set
-             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
-             */
-            const RunningRollout = function (properties) {
-                if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * RunningRollout id.
-             * @member {number|Long} id
-             * @memberof quorate.member.RunningRollout
-             * @instance
-             */
-            RunningRollout.prototype.id = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * RunningRollout start.
-             * @member {Uint8Array} start
-             * @memberof quorate.member.RunningRollout
-             * @instance
-             */
-            RunningRollout.prototype.start = $util.newBuffer([]);
-
-            /**
-             * RunningRollout user.
-             * @member {string} user
-             * @memberof quorate.member.RunningRollout
-             * @instance
-             */
-            RunningRollout.prototype.user = "";
-
-            /**
-             * RunningRollout startedAt.
-             * @member {number|Long} startedAt
-             * @memberof quorate.member.RunningRollout
-             * @instance
-             */
-            RunningRollout.prototype.startedAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * RunningRollout step.
-             * @member {number} step
-             * @memberof quorate.member.RunningRollout
-             * @instance
-             */
-            RunningRollout.prototype.step = 0;
-
-            /**
-             * RunningRollout stage.
-             * @member {number} stage
-             * @memberof quorate.member.RunningRollout
-             * @instance
-             */
-            RunningRollout.prototype.stage = 0;
-
-            /**
-             * RunningRollout trialOneIn.
-             * @member {number} trialOneIn
-             * @memberof quorate.member.RunningRollout
-             * @instance
-             */
-            RunningRollout.prototype.trialOneIn = 0;
-
-            /**
-             * RunningRollout controlOneIn.
-             * @member {number} controlOneIn
-             * @memberof quorate.member.RunningRollout
-             * @instance
-             */
-            RunningRollout.prototype.controlOneIn = 0;
-
-            /**
-             * RunningRollout stepStartedAt.
-             * @member {number|Long} stepStartedAt
-             * @memberof quorate.member.RunningRollout
-             * @instance
-             */
-            RunningRollout.prototype.stepStartedAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * RunningRollout revokedInFormat.
-             * @member {number} revokedInFormat
-             * @memberof quorate.member.RunningRollout
-             * @instance
-             */
-            RunningRollout.prototype.revokedInFormat = 0;
-
-            /**
-             * Encodes the specified RunningRollout message. Does not implicitly {@link quorate.member.RunningRollout.verify|verify} messages.
-             * @function encode
-             * @memberof quorate.member.RunningRollout
-             * @static
-             * @param {quorate.member.RunningRollout.$Properties} message RunningRollout message or plain object to encode
-             * @param {$protobuf.Writer} [writer] Writer to encode to
-             * @returns {$protobuf.Writer} Writer
-             */
-            RunningRollout.encode = function (message, writer, _depth) {
-                if (!writer)
-                    writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
-                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.id);
-                if (message.start != null && $Object.hasOwnProperty.call(message, "start") && message.start.length)
-                    writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.start);
-                if (message.user != null && $Object.hasOwnProperty.call(message, "user") && message.user !== "")
-                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.user);
-                if (message.startedAt != null && $Object.hasOwnProperty.call(message, "startedAt") && (typeof message.startedAt === "object" ? message.startedAt.low || message.startedAt.high : message.startedAt !== 0))
-                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.startedAt);
-                if (message.step != null && $Object.hasOwnProperty.call(message, "step") && message.step !== 0)
-                    writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.step);
-                if (message.stage != null && $Object.hasOwnProperty.call(message, "stage") && message.stage !== 0)
-                    writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.stage);
-                if (message.trialOneIn != null && $Object.hasOwnProperty.call(message, "trialOneIn") && message.trialOneIn !== 0)
-                    writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.trialOneIn);
-                if (message.controlOneIn != null && $Object.hasOwnProperty.call(message, "controlOneIn") && message.controlOneIn !== 0)
-                    writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.controlOneIn);
-                if (message.stepStartedAt != null && $Object.hasOwnProperty.call(message, "stepStartedAt") && (typeof message.stepStartedAt === "object" ? message.stepStartedAt.low || message.stepStartedAt.high : message.stepStartedAt !== 0))
-                    writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.stepStartedAt);
-                if (message.revokedInFormat != null && $Object.hasOwnProperty.call(message, "revokedInFormat") && message.revokedInFormat !== 0)
-                    writer.uint32(/* id 10, wireType 0 =*/80).uint32(message.revokedInFormat);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
-                return writer;
-            };
-
-            /**
-             * Decodes a RunningRollout message from the specified reader or buffer.
-             * @function decode
-             * @memberof quorate.member.RunningRollout
-             * @static
-             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
-             * @param {number} [length] Message length if known beforehand
-             * @returns {quorate.member.RunningRollout & quorate.member.RunningRollout.$Shape} RunningRollout
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            RunningRollout.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
-                let end, message, value;
-                if (length === $undefined)
-                    end = reader.len;
-                else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
-                    length = reader.len;
-                    reader.len = end;
-                }
-                message = _target || new $root.quorate.member.RunningRollout();
-                while (reader.pos < end) {
-                    let start = reader.pos;
-                    let tag = reader.tag();
-                    if (tag === _end) {
-                        _end = $undefined;
-                        break;
-                    }
-                    let wireType = tag & 7;
-                    switch (tag >>>= 3) {
-                    case 1: {
-                            if (wireType !== 0)
-                                break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                                message.id = value;
-                            else
-                                delete message.id;
-                            continue;
-                        }
-                    case 2: {
-                            if (wireType !== 2)
-                                break;
-                            if ((value = reader.bytes()).length)
-                                message.start = value;
-                            else
-                                delete message.start;
-                            continue;
-                        }
-                    case 3: {
-                            if (wireType !== 2)
-                                break;
-                            if ((value = reader.stringVerify()).length)
-                                message.user = value;
-                            else
-                                delete message.user;
-                            continue;
-                        }
-                    case 4: {
-                            if (wireType !== 0)
-                                break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                                message.startedAt = value;
-                            else
-                                delete message.startedAt;
-                            continue;
-                        }
-                    case 5: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.uint32())
-                                message.step = value;
-                            else
-                                delete message.step;
-                            continue;
-                        }
-                    case 6: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.uint32())
-                                message.stage = value;
-                            else
-                                delete message.stage;
-                            continue;
-                        }
-                    case 7: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.uint32())
-                                message.trialOneIn = value;
-                            else
-                                delete message.trialOneIn;
-                            continue;
-                        }
-                    case 8: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.uint32())
-                                message.controlOneIn = value;
-                            else
-                                delete message.controlOneIn;
-                            continue;
-                        }
-                    case 9: {
-                            if (wireType !== 0)
-                                break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                                message.stepStartedAt = value;
-                            else
-                                delete message.stepStartedAt;
-                            continue;
-                        }
-                    case 10: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.uint32())
-                                message.revokedInFormat = value;
-                            else
-                                delete message.revokedInFormat;
-                            continue;
-                        }
-                    }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
-                }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
-                return message;
-            };
-
-            return RunningRollout;
-        })();
-
-        member.RolloutStep = (function() {
-
-            /**
-             * Properties of a RolloutStep.
-             * @typedef {Object} quorate.member.RolloutStep.$Properties
-             * @property {Uint8Array|null} [prefix] RolloutStep prefix
-             * @property {number|Long|null} [id] RolloutStep id
-             * @property {number|null} [step] RolloutStep step
-             * @property {quorate.member.RolloutStep.Action|null} [action] RolloutStep action
-             * @property {number|null} [stage] RolloutStep stage
-             * @property {number|null} [trialOneIn] RolloutStep trialOneIn
-             * @property {number|null} [controlOneIn] RolloutStep controlOneIn
-             * @property {string|null} [reason] RolloutStep reason
-             * @property {Uint8Array|null} [figures] RolloutStep figures
-             * @property {number|Long|null} [schemaRevision] RolloutStep schemaRevision
-             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
-             */
-
-            /**
-             * Properties of a RolloutStep.
-             * @memberof quorate.member
-             * @interface IRolloutStep
-             * @augments quorate.member.RolloutStep.$Properties
-             * @deprecated Use quorate.member.RolloutStep.$Properties instead.
-             */
-
-            /**
-             * Shape of a RolloutStep.
-             * @typedef {quorate.member.RolloutStep.$Properties} quorate.member.RolloutStep.$Shape
-             */
-
-            /**
-             * Constructs a new RolloutStep.
-             * @memberof quorate.member
-             * @classdesc Represents a RolloutStep.
-             * @constructor
-             * @param {quorate.member.RolloutStep.$Properties=} [properties] Properties to set
-             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
-             */
-            const RolloutStep = function (properties) {
-                if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * RolloutStep prefix.
-             * @member {Uint8Array} prefix
-             * @memberof quorate.member.RolloutStep
-             * @instance
-             */
-            RolloutStep.prototype.prefix = $util.newBuffer([]);
-
-            /**
-             * RolloutStep id.
-             * @member {number|Long} id
-             * @memberof quorate.member.RolloutStep
-             * @instance
-             */
-            RolloutStep.prototype.id = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * RolloutStep step.
-             * @member {number} step
-             * @memberof quorate.member.RolloutStep
-             * @instance
-             */
-            RolloutStep.prototype.step = 0;
-
-            /**
-             * RolloutStep action.
-             * @member {quorate.member.RolloutStep.Action} action
-             * @memberof quorate.member.RolloutStep
-             * @instance
-             */
-            RolloutStep.prototype.action = 0;
-
-            /**
-             * RolloutStep stage.
-             * @member {number} stage
-             * @memberof quorate.member.RolloutStep
-             * @instance
-             */
-            RolloutStep.prototype.stage = 0;
-
-            /**
-             * RolloutStep trialOneIn.
-             * @member {number} trialOneIn
-             * @memberof quorate.member.RolloutStep
-             * @instance
-             */
-            RolloutStep.prototype.trialOneIn = 0;
-
-            /**
-             * RolloutStep controlOneIn.
-             * @member {number} controlOneIn
-             * @memberof quorate.member.RolloutStep
-             * @instance
-             */
-            RolloutStep.prototype.controlOneIn = 0;
-
-            /**
-             * RolloutStep reason.
-             * @member {string} reason
-             * @memberof quorate.member.RolloutStep
-             * @instance
-             */
-            RolloutStep.prototype.reason = "";
-
-            /**
-             * RolloutStep figures.
-             * @member {Uint8Array} figures
-             * @memberof quorate.member.RolloutStep
-             * @instance
-             */
-            RolloutStep.prototype.figures = $util.newBuffer([]);
-
-            /**
-             * RolloutStep schemaRevision.
-             * @member {number|Long} schemaRevision
-             * @memberof quorate.member.RolloutStep
-             * @instance
-             */
-            RolloutStep.prototype.schemaRevision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Encodes the specified RolloutStep message. Does not implicitly {@link quorate.member.RolloutStep.verify|verify} messages.
-             * @function encode
-             * @memberof quorate.member.RolloutStep
-             * @static
-             * @param {quorate.member.RolloutStep.$Properties} message RolloutStep message or plain object to encode
-             * @param {$protobuf.Writer} [writer] Writer to encode to
-             * @returns {$protobuf.Writer} Writer
-             */
-            RolloutStep.encode = function (message, writer, _depth) {
-                if (!writer)
-                    writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.prefix != null && $Object.hasOwnProperty.call(message, "prefix") && message.prefix.length)
-                    writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.prefix);
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
-                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.id);
-                if (message.step != null && $Object.hasOwnProperty.call(message, "step") && message.step !== 0)
-                    writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.step);
-                if (message.action != null && $Object.hasOwnProperty.call(message, "action") && message.action !== 0)
-                    writer.uint32(/* id 4, wireType 0 =*/32).int32(message.action);
-                if (message.stage != null && $Object.hasOwnProperty.call(message, "stage") && message.stage !== 0)
-                    writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.stage);
-                if (message.trialOneIn != null && $Object.hasOwnProperty.call(message, "trialOneIn") && message.trialOneIn !== 0)
-                    writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.trialOneIn);
-                if (message.controlOneIn != null && $Object.hasOwnProperty.call(message, "controlOneIn") && message.controlOneIn !== 0)
-                    writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.controlOneIn);
-                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
-                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.reason);
-                if (message.figures != null && $Object.hasOwnProperty.call(message, "figures") && message.figures.length)
-                    writer.uint32(/* id 9, wireType 2 =*/74).bytes(message.figures);
-                if (message.schemaRevision != null && $Object.hasOwnProperty.call(message, "schemaRevision") && (typeof message.schemaRevision === "object" ? message.schemaRevision.low || message.schemaRevision.high : message.schemaRevision !== 0))
-                    writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.schemaRevision);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
-                return writer;
-            };
-
-            /**
-             * Decodes a RolloutStep message from the specified reader or buffer.
-             * @function decode
-             * @memberof quorate.member.RolloutStep
-             * @static
-             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
-             * @param {number} [length] Message length if known beforehand
-             * @returns {quorate.member.RolloutStep & quorate.member.RolloutStep.$Shape} RolloutStep
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            RolloutStep.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
-                let end, message, value;
-                if (length === $undefined)
-                    end = reader.len;
-                else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
-                    length = reader.len;
-                    reader.len = end;
-                }
-                message = _target || new $root.quorate.member.RolloutStep();
-                while (reader.pos < end) {
-                    let start = reader.pos;
-                    let tag = reader.tag();
-                    if (tag === _end) {
-                        _end = $undefined;
-                        break;
-                    }
-                    let wireType = tag & 7;
-                    switch (tag >>>= 3) {
-                    case 1: {
-                            if (wireType !== 2)
-                                break;
-                            if ((value = reader.bytes()).length)
-                                message.prefix = value;
-                            else
-                                delete message.prefix;
-                            continue;
-                        }
-                    case 2: {
-                            if (wireType !== 0)
-                                break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                                message.id = value;
-                            else
-                                delete message.id;
-                            continue;
-                        }
-                    case 3: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.uint32())
-                                message.step = value;
-                            else
-                                delete message.step;
-                            continue;
-                        }
-                    case 4: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.int32())
-                                message.action = value;
-                            else
-                                delete message.action;
-                            continue;
-                        }
-                    case 5: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.uint32())
-                                message.stage = value;
-                            else
-                                delete message.stage;
-                            continue;
-                        }
-                    case 6: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.uint32())
-                                message.trialOneIn = value;
-                            else
-                                delete message.trialOneIn;
-                            continue;
-                        }
-                    case 7: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.uint32())
-                                message.controlOneIn = value;
-                            else
-                                delete message.controlOneIn;
-                            continue;
-                        }
-                    case 8: {
-                            if (wireType !== 2)
-                                break;
-                            if ((value = reader.stringVerify()).length)
-                                message.reason = value;
-                            else
-                                delete message.reason;
-                            continue;
-                        }
-                    case 9: {
-                            if (wireType !== 2)
-                                break;
-                            if ((value = reader.bytes()).length)
-                                message.figures = value;
-                            else
-                                delete message.figures;
-                            continue;
-                        }
-                    case 10: {
-                            if (wireType !== 0)
-                                break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                                message.schemaRevision = value;
-                            else
-                                delete message.schemaRevision;
-                            continue;
-                        }
-                    }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
-                }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
-                return message;
-            };
-
-            /**
-             * Action enum.
-             * @name quorate.member.RolloutStep.Action
-             * @enum {number}
-             * @property {number} CONTINUE=0 CONTINUE value
-             * @property {number} PROMOTE=1 PROMOTE value
-             * @property {number} ABORT=2 ABORT value
-             */
-            RolloutStep.Action = (function() {
-                const valuesById = $Object.create(null), values = $Object.create(valuesById);
-                values[valuesById[0] = "CONTINUE"] = 0;
-                values[valuesById[1] = "PROMOTE"] = 1;
-                values[valuesById[2] = "ABORT"] = 2;
-                return values;
-            })();
-
-            return RolloutStep;
         })();
 
         member.ConfChangeContext = (function() {

@@ -63,7 +63,6 @@ const READS: ReadonlySet<Method> = new Set([
   Method.HOLD,
   Method.HISTORY,
   Method.GET_SCHEMA,
-  Method.GET_ROLLOUT,
   Method.LEASE_TIME_TO_LIVE,
   Method.LEASE_LEASES,
   Method.MEMBER_LIST,
@@ -178,22 +177,12 @@ class PrefixChecker {
       case Method.HISTORY:
         this.checkRange(decodeHistory(body))
         return []
-      // These requests all start with a prefix.
       case Method.GET_SCHEMA:
-      case Method.END_ROLLOUT:
-      case Method.GET_ROLLOUT:
-      case Method.REPORT_ROLLOUT:
         this.checkRange({
           key: decode('GetSchemaRequest', body ?? ONE_KEY).prefix,
           rangeEnd: ONE_KEY,
         })
         return []
-      case Method.START_ROLLOUT: {
-        const { prefix, companion } = decode('StartRolloutRequest', body ?? ONE_KEY)
-        this.checkRange({ key: prefix, rangeEnd: ONE_KEY })
-        if (companion) this.checkRange({ key: companion.key, rangeEnd: ONE_KEY })
-        return []
-      }
       // A rollback never attaches a key to a lease.
       case Method.ROLLBACK:
         this.checkRange(decodeRollback(body))

@@ -7,7 +7,6 @@ import { noSuchCluster } from '../../cluster/list.ts'
 import { decodeList } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { type Code, Errors, EtcdError } from '../../errors/index.ts'
-import { hasFlag } from '../../etcd/methods.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { needsUser, rememberUser } from '../context/caller-account.ts'
@@ -203,9 +202,7 @@ class ClusterCall {
           location.key,
           point,
         )
-      : hasFlag(call.method, 'sameMember')
-        ? rankMembers(addresses.toSorted(byName), null, null, laneOf(call))
-        : rankMembers(addresses, location.key, point, laneOf(call))
+      : rankMembers(addresses, location.key, point, laneOf(call))
     const times = { startedAt: this.#startedAt, firstSentAt }
     const pending = callWithFailover(call, order, deadline, location, caller, times)
     preloadPeers(call, order.slice(1), location, caller)
@@ -259,8 +256,6 @@ function continuationOrder(
     ...rankMembers(addresses, key, point, 'local').filter(({ object }) => object !== last?.object),
   ]
 }
-
-const byName = (a: MemberAddress, b: MemberAddress): number => (a.name < b.name ? -1 : 1)
 
 const PLAIN_DIRECTORY: Directory = {
   mayLookUp: () => true,

@@ -61,16 +61,16 @@ const contacted = new Map<string, true>()
 const breaker = new CircuitBreaker()
 
 /**
- * Sorts members by distance. Ties go to the leader of the cluster `key`, if given, and then keep
- * their order. Members that failed recently, in general or in `lane`, come last.
+ * Sorts members by distance. Ties go to the leader of the cluster `key`, and then keep their
+ * order. Members that failed recently, in general or in `lane`, come last.
  */
 export function rankMembers(
   addresses: readonly MemberAddress[],
-  key: string | null,
+  key: string,
   point: Point | null,
   lane: Lane | null = null,
 ): readonly MemberAddress[] {
-  const leader = key === null ? undefined : leaders.get(key)
+  const leader = leaders.get(key)
   // Fast path for local development, where the leader is nearly always the first member.
   if (point === null && breaker.isClosed && addresses[0]?.name === leader) return addresses
   const rank = (address: MemberAddress): number[] => [

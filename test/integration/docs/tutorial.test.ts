@@ -106,13 +106,6 @@ test('the tutorial works from start to finish', { timeout: 900_000 }, async () =
   expect(await run(app, next())).toContain('Bigger sale')
   await expectShop('Sale: 20% off everything')
 
-  // The traffic must outlast the command on a slow machine, and stop with it.
-  const traffic = next().replace('http://localhost:8787', url).replace('seq 2000', 'seq 20000')
-  const rollout = shell(app, `trap 'kill $!' EXIT\n${traffic}`)
-  expect(await rollout.exited, rollout.output()).toBe(6)
-  expect(rollout.output()).toMatch(/Aborted at 25%.* 100% failed in the trial.*Confirmed: the/s)
-  expect(await (await fetch(url)).text()).toContain('$2.40')
-
   expect(await run(app, next())).toContain('2 passed')
   const dryRun = next().replace('quorate deploy', '$& --dry-run')
   expect(await run(app, dryRun)).toContain('QUORATE_REGIONS=weur,enam,apac')

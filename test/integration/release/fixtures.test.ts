@@ -13,7 +13,6 @@ import {
   readCaching,
   readContents,
   readOrigins,
-  readRollout,
 } from '../../release/contents.ts'
 import { filesOf, recordedReleases } from '../../release/releases.ts'
 
@@ -66,12 +65,5 @@ test.for(recordedReleases())(
         await expect(denied).rejects.toThrow('permission denied')
       }
     }
-
-    const url = `${base}/clusters/rollouts`
-    const summary = 'on=true'
-    expect(await readRollout(url, 'promoted/')).toMatchObject({ state: 'PROMOTED', summary })
-    // This ends the other one, unless its deadline has done so.
-    await call(url, '/v3/kv/put', { key: b64('running/on'), value: b64('false') })
-    expect(await readRollout(url, 'running/')).toMatchObject({ state: 'ABORTED', summary })
   },
 )

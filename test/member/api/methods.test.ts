@@ -15,7 +15,6 @@ const WITHOUT_HANDLER = [
   'AUTH_TOKEN_USE',
   'CONFIRM_REMOVAL',
   'EXPIRE_REMOVAL',
-  'STEP_ROLLOUT',
   // The dispatcher turns it into TXN.
   'INCREMENT_TXN',
 ]

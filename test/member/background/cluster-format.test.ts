@@ -312,11 +312,3 @@ test('a log entry from format 4 is still decoded, and has no stamp', () => {
   const entry = quorate.member.LogEntry.encode({ version: 4, requestId: new Uint8Array(16), put })
   expect(decodeEntry(entry.finish(), 6)).toMatchObject({ request: { kind: 'put' }, stamp: null })
 })
-
-test('a rollback in a log entry from format 5 keeps its meaning', () => {
-  const fields = { requestId: new Uint8Array(16), rollback: Uint8Array.of(0x0a, 1, 65) }
-  const decode = (version: number) =>
-    decodeEntry(quorate.member.LogEntry.encode({ version, ...fields }).finish(), 6)
-  expect(decode(5)).toHaveProperty('request.predatesRollouts', true)
-  expect(decode(6)).not.toHaveProperty('request.predatesRollouts')
-})

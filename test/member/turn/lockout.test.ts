@@ -2,14 +2,7 @@
 // @module-tag slow
 import { afterAll, expect, onTestFailed, test } from 'vitest'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
-import {
-  MAX_APPLY_LAG,
-  MAX_ROLLOUT_FIELDS,
-  MAX_ROLLOUTS_PER_USER,
-  SLICE_BYTES,
-  SLICE_ROWS,
-  SMALL_WRITE_OPS,
-} from '../../../src/limits.ts'
+import { MAX_APPLY_LAG, SLICE_BYTES, SLICE_ROWS, SMALL_WRITE_OPS } from '../../../src/limits.ts'
 import { SKIPPED_PER_ROW } from '../../../src/mvcc/model/limits.ts'
 import type { SqlValue } from '../../../src/ports.ts'
 import { requestFromJSON } from '../../../src/proto/json/protojson.ts'
@@ -41,7 +34,7 @@ const TURN_MS = 2
 const HEAD_START_MS = 10 * TURN_MS
 const VICTIM_LEASE = 1_000_000
 /** Any other outcome means that the attack is malformed, and so tests nothing. */
-const OUTCOMES = ['ok', 'scanTooLarge', 'notAnInteger', 'tooManyRequests', 'tooManyRollouts']
+const OUTCOMES = ['ok', 'scanTooLarge', 'notAnInteger', 'tooManyRequests']
 
 function toCall([rpc, request]: JsonCall): ICall {
   return {
@@ -73,10 +66,7 @@ function meter(disk: Disk): () => number {
 /** A cluster with the attacker's data. Each user may use the folder of its name. */
 class Target {
   readonly cluster = new Cluster({ exact: true, alwaysAwake: true, latencyMs: 1 })
-  readonly #meters = this.cluster.members.map((member) => {
-    const rows = meter(member.disk)
-    return () => rows() + member.liveEngine.rollouts.work
-  })
+  readonly #meters = this.cluster.members.map(({ disk }) => meter(disk))
   #keys = 0
 
   constructor() {
@@ -172,51 +162,7 @@ const SMALL_WRITES: Attack = {
   ],
 }
 
-const rolloutOf = (n: number) => ({ prefix: btoa(`evil/rollout${n}/`) })
-const fields = (n: number) => times(MAX_ROLLOUT_FIELDS, (i) => ({ field: `${n}-${i}` }))
-const putField = ({ field }: { field: string }) => ({
-  request_put: { key: btoa(`evil/rollout2/${field}`) },
-})
-const startRollout = (n: number): JsonCall => [
-  'StartRollout',
-  { ...rolloutOf(n), changes: fields(n).map((f) => ({ ...f, value: btoa('1'.repeat(1400)) })) },
-]
-
-/** The attacker's rollouts end when its user is deleted, which the benchmark does not do. */
-const ROLLOUT_ATTACKS: readonly Attack[] = [
-  { name: 'starts of large rollouts', count: BURST, call: startRollout },
-  {
-    name: 'slow transactions with many deletes that could end a rollout',
-    count: 1,
-    call: () => {
-      const nest = (success: object[]) => times(18, () => ({ request_txn: { success } }))
-      const deletes = times(30, (i) => ({ request_delete_range: { key: btoa(`evil/no/${i}`) } }))
-      const keys = { key: btoa('evil/live/'), range_end: btoa('evil/live/001000') }
-      return ['Txn', { compare: times(40, () => byVersion(keys)), failure: nest(nest(deletes)) }]
-    },
-  },
-  {
-    name: 'polls of a large rollout',
-    setup: [startRollout(1000)],
-    call: () => ['GetRollout', { ...rolloutOf(1000), serializable: true }],
-  },
-  {
-    name: 'reports of rejected values',
-    // A member keeps only rejections of stored values. These are more than it can remember.
-    setup: [['Txn', { success: times(4, fields).flat().map(putField) }]],
-    call: (n, mod_revision) => [
-      'ReportRollout',
-      { ...rolloutOf(2), rejections: fields(n % 4).map((f) => ({ ...f, mod_revision })) },
-    ],
-  },
-]
-
-/** Every attack runs beside rollouts of its own. This numbers their prefixes. */
-let lastRollout = 1000
-
-const each = test.for(
-  [...ATTACKS, SMALL_WRITES, ...ROLLOUT_ATTACKS].map((attack) => [attack.name, attack] as const),
-)
+const each = test.for([...ATTACKS, SMALL_WRITES].map((attack) => [attack.name, attack] as const))
 
 each('no one is locked out by %s', { timeout: 120_000 }, ([, attack]) => {
   // Loading takes seconds, so the tests share a cluster until an attack succeeds.
@@ -240,11 +186,9 @@ each('no one is locked out by %s', { timeout: 120_000 }, ([, attack]) => {
     keepalive: keepAlive(VICTIM_LEASE, good),
     'cache refresh': { ...toCall(['Range', refresh]), ...good },
     'cache refresh with an API key': { ...toCall(['Range', refresh]), ...keyed },
-    report: { ...toCall(['ReportRollout', { prefix: btoa('good/') }]), ...good },
     "the attacker's own put": put('evil/key', 'v', evil),
   }
-  const rollouts = times(MAX_ROLLOUTS_PER_USER - 1, () => startRollout(++lastRollout))
-  cluster.leader.as(evil).batch([...rollouts, ...(attack.setup ?? [])].map(toCall))
+  cluster.leader.as(evil).batch((attack.setup ?? []).map(toCall))
   const retry = attack.isRetried ? { requestId: cluster.nextRequestId(), retry: true } : null
   if (retry !== null) cluster.leader.call({ ...toCall(attack.call(0, 0)), ...evil, ...retry })
   cluster.run(100)

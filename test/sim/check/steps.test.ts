@@ -29,7 +29,6 @@ function newNode(id: bigint): { readonly node: SimNode; show(commit: number, rol
     disk.issued = ++disk.durable
     seen = {
       uninitialized: false,
-      rollouts: '',
       cluster: 1n,
       restoredFrom: null,
       id,

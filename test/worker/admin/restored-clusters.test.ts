@@ -460,16 +460,3 @@ test.each([0, 60_000])(
     expect([restored.lifetime_ms ?? 0, restored.wait_ms]).toEqual([lifetime_ms, lifetime.wait_ms])
   },
 )
-
-test('a restored cluster has neither the running rollout nor its changes', async () => {
-  const d = Deployment.single()
-  const [from, to] = [`/clusters/${uniqueName()}`, `/clusters/${uniqueName()}`]
-  const prefix = b64('k/')
-  await d.ok(from)
-  await d.ok(`${from}/v3/rollout/start`, { prefix, changes: [{ field: 'a', value: b64('1') }] })
-  const file = new Uint8Array(await (await d.fetch(`${from}/snapshot`)).arrayBuffer())
-  expect((await restore(d, `${to}/restore`, file))[0]).toBe(200)
-  const isRunning = async (at: string) =>
-    'rollout' in (await d.ok(`${at}/v3/rollout/get`, { prefix }))
-  expect([await isRunning(from), await isRunning(to), await d.keys(to)]).toEqual([true, false, []])
-})

@@ -119,17 +119,6 @@ test('is rejected under a schema, and on the key of one, without a log entry', a
   expect(log.lastIndex()).toBe(last)
 })
 
-test('aborts the rollout of its field, unless it is rejected', async () => {
-  const d = Deployment.single()
-  const prefix = b64('shop/')
-  await d.ok('/v3/rollout/start', { prefix, changes: [{ field: 'n', value: b64('5') }] })
-  for (const max of [0, 1]) {
-    await increment(d, { key: b64('shop/n'), max })
-    const { rollout } = await d.ok('/v3/rollout/get', { prefix })
-    expect((rollout as Json).reason === 'Someone changed n directly.').toBe(max === 1)
-  }
-})
-
 test('is rejected while the NOSPACE alarm is active', async () => {
   const d = Deployment.single()
   await d.ok('/v3/maintenance/alarm', { action: 'ACTIVATE', alarm: 'NOSPACE', memberID: 1 })

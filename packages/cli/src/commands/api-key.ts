@@ -56,9 +56,7 @@ function list(apiKey: Command): void {
 function revoke(apiKey: Command): void {
   const command = apiKey
     .command('revoke')
-    .description(
-      "Revoke an API key. Its caches get no more changes, and its user's rollouts are aborted.",
-    )
+    .description('Revoke an API key. Its caches get no more changes.')
     .argument('<name>')
     .action((name: string) =>
       callAndReply(command, ApiKeyRevoke, { name }, `API key ${name} revoked\n`),

@@ -10,8 +10,6 @@ import { checkPrefix } from '../config/stored.ts'
 import { example, prose } from '../help.ts'
 import { messageOption } from '../message-option.ts'
 import { parseInteger } from '../ranges.ts'
-import { abort, promote, showRollout } from '../rollout/commands.ts'
-import { addRolloutOptions, jsonOption } from '../rollout/start.ts'
 import { addSettleOption } from '../settle.ts'
 import { addHistoryOptions, showHistory } from './history.ts'
 
@@ -19,11 +17,6 @@ import { addHistoryOptions, showHistory } from './history.ts'
 type Define = (name: string, description: string, ...examples: string[]) => Command
 
 const FILE = "JSON or YAML file, or - for stdin (default: the definition's values file)"
-
-const ROLLOUT = `With --rollout (experimental), the cluster tries the change on a growing share of
-users, and undoes it if it breaks most of their requests. The app must serve requests with
-config.run. The command follows the rollout, and exits with 0 once a promotion has settled, or with
-6 after an abort. Ctrl+C only stops following it.`
 
 export function register(program: Command): void {
   const config = program
@@ -43,28 +36,24 @@ For a field that is invalid or not set, it shows what the app serves, if it find
     .argument('[prefix]', 'prefix of the configuration, such as shop/')
     .argument('[field]', 'print only the value of this field')
     .action(get)
-  const setCommand = addSettleOption(
+  addSettleOption(
     define(
       'set',
       `Change fields in one transaction.
 
 A string field takes the text as it is, and any other field takes JSON. The validators in
 quorate.config.ts check the named fields, or else the published schema does. If a value is rejected,
-or if neither exists, nothing is written. Setting a field ends its rollout, even if it is unchanged.
-
-${ROLLOUT}`,
+or if neither exists, nothing is written.`,
       'shop/ banner="Summer sale" sale=true -m "Start the sale" --settle',
       'shop/ --reset discount',
-      'shop/ discount=30 --rollout -m "Try a larger discount"',
     ),
   )
     .argument('[field=value...]', 'fields to set')
     .addOption(resetOption())
     .addOption(messageOption())
     .addOption(verifyOption())
-  addRolloutOptions(setCommand).action(set)
+    .action(set)
   registerHistory(define)
-  registerRollouts(define)
   registerFiles(define)
   example(
     config.command('publish'),
@@ -105,8 +94,8 @@ function registerHistory(define: Define): void {
       'rollback',
       `Restore the fields to an earlier revision, in one transaction.
 
-It fails if a restored field is invalid, and ends a running rollout. It leaves alone nested keys,
-retired fields, and fields that had a lease at that revision.`,
+It fails if a restored field is invalid. It leaves alone nested keys, retired fields, and fields
+that had a lease at that revision.`,
       'shop/ --to 17 -m "Broke the checkout" --settle',
     ),
   )
@@ -135,21 +124,15 @@ function registerFiles(define: Define): void {
     .argument('[file]', FILE)
     .addOption(overwriteOption())
     .action(diff)
-  const pushCommand = addSettleOption(
+  addSettleOption(
     define(
       'push',
       `Make a configuration match a file, in one transaction. Fields that are not in the file are reset.
 
 It fails if it would replace a value that no push has written. Pushes are recorded in the key
-_quorate/pushes/PREFIX. A terminal shows the diff and asks for confirmation. Elsewhere, pass --yes.
-
-It leaves the fields of a running rollout alone, and fails if the file has other values for them.
-Without --rollout, it also fails if the file has a value whose rollout was aborted.
-
-${ROLLOUT}`,
+_quorate/pushes/PREFIX. A terminal shows the diff and asks for confirmation. Elsewhere, pass --yes.`,
       'shop/ --yes -m "Release 12"',
       'shop/ --overwrite checkout',
-      'shop/ --yes --rollout',
     ),
   )
     .argument('[file]', FILE)
@@ -157,44 +140,7 @@ ${ROLLOUT}`,
     .option('--dry-run', 'check the push and show its changes without making them')
     .option('-y, --yes', 'push without a confirmation')
     .addOption(messageOption())
-    .option('--keep-rollout', 'if the file disagrees with a rollout, push only the other fields')
-    .addOption(
-      new Option('--abort-rollout', 'abort a rollout that is in the way').conflicts('keepRollout'),
-    )
-  addRolloutOptions(pushCommand).action(push)
-}
-
-function registerRollouts(define: Define): void {
-  define(
-    'rollout',
-    `Show the running or last rollout, and the stored values that apps have rejected.
-
-To start one, add --rollout to "config set" or "config push".`,
-    'shop/',
-    'shop/ --follow',
-  )
-    .option('--follow', 'wait for the result; exit with 0 once a promotion has settled')
-    .addOption(jsonOption())
-    .action(showRollout)
-  define(
-    'abort',
-    `Abort the running rollout, and wait until no reader has its change.
-
-It also succeeds if none is running, so monitoring can call it at any time. If the last rollout was
-promoted, it changes nothing and exits with 7.`,
-    'shop/ -m "Support is getting complaints"',
-  )
-    .addOption(messageOption())
-    .action(abort)
-  define(
-    'promote',
-    `Store the change of the running rollout now, and wait until every reader has it.
-
-It does not wait for evidence. If the last rollout was aborted, it changes nothing and exits with 6.`,
-    'shop/ -m "Checked by hand"',
-  )
-    .addOption(messageOption())
-    .action(promote)
+    .action(push)
 }
 
 function resetOption(): Option {
@@ -202,10 +148,7 @@ function resetOption(): Option {
 }
 
 function overwriteOption(): Option {
-  return fieldsOption(
-    '--overwrite <field>',
-    'replace a value that no push wrote, or store an aborted one',
-  )
+  return fieldsOption('--overwrite <field>', 'replace a value that no push wrote')
 }
 
 function fieldsOption(flags: string, description: string): Option {

@@ -8,7 +8,6 @@ import { example, prose } from '../help.ts'
 import { readPages } from '../pages.ts'
 import { progress } from '../progress.ts'
 import { parseInteger } from '../ranges.ts'
-import { isReserved } from '../rollout/state.ts'
 
 interface ExportOptions {
   readonly output?: string
@@ -25,7 +24,7 @@ export function register(program: Command): void {
       prose(`Export keys to a JSON, YAML or .env file.
 
 All keys are read at the same revision. Keys with a lease, such as locks and service registrations,
-are skipped by default because they would never expire after an import. The results of rollouts are always skipped. Use "quorate import" to load
+are skipped by default because they would never expire after an import. Use "quorate import" to load
 the result.
 
 A .env file is safe to source in a shell. The export fails if a key would control the shell (PATH,
@@ -65,8 +64,6 @@ async function* readEntries(
   let total = 0
   for await (const page of readPages(client, Buffer.from(prefix), rev)) {
     for (const { keyBytes, value, lease } of page) {
-      // No import could put it.
-      if (isReserved(keyBytes)) continue
       if (lease !== 0n && !leased) counts.leased++
       else {
         counts.keys++

@@ -7,7 +7,6 @@ import {
   type Range,
 } from '@quorate/client'
 import type { Command } from 'commander'
-import { isResultKey } from '../../../../src/rollout/index.ts'
 import { connect } from '../connect.ts'
 import { CommandError } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
@@ -17,7 +16,6 @@ import { show } from '../output/show.ts'
 import { type Paint, paintFor, print, printable } from '../output/terminal.ts'
 import { isFolder, missingPrefix } from '../prefix-hint.ts'
 import { parseInteger, parseKeys, type RangeOptions, rangeOptions } from '../ranges.ts'
-import { formatFigures, formatState, nameOf, toJson } from '../rollout/describe.ts'
 import { keyHistory, progressPolling, type Version } from '../versions.ts'
 
 interface HistoryOptions extends RangeOptions {
@@ -156,8 +154,7 @@ function rowsOf(item: Item): object[] {
     restored_revision: restoredRevision ?? undefined,
     truncated: truncated || undefined,
   }
-  const ends = (item.rollouts ?? []).map((each) => ({ type: 'rollout', rollout: toJson(each) }))
-  return [...item.changes.map(changeRow), ...ends].map((row) => ({ revision, ...row, ...origin }))
+  return item.changes.map((change) => ({ revision, ...changeRow(change), ...origin }))
 }
 
 /** Returns whether there was anything to print. */
@@ -176,18 +173,11 @@ async function printHistory(
       isCompacted = true
       await note(`History before revision ${item.compacted} has been compacted.`)
     } else {
-      const { rollouts = [] } = item
-      // A result says all that the cluster's own message does.
-      const isRepeated = rollouts.some(({ overridden }) => !overridden)
-      await print(formatOrigin(isRepeated ? { ...item, message: null } : item, paint))
+      await print(formatOrigin(item, paint))
       if (item.truncated) await note('  Some changes are not shown. Select fewer keys to see them.')
       // The previous values are gone after a compaction, so a diff would show every line as new.
-      for (const change of item.changes.filter(({ key }) => !(item.rollouts && isResultKey(key))))
+      for (const change of item.changes)
         await print(formatChange(change, withDiff && !isCompacted, paint))
-      for (const result of rollouts)
-        await print(
-          `  Result of ${nameOf(result)}:\n    ${formatState(result)}${formatFigures(result, '    ')}`,
-        )
     }
   }
   return !isEmpty

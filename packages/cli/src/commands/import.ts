@@ -2,7 +2,6 @@ import type { Client, Entry } from '@quorate/client'
 import { ImportError, type Item, isJson, MAX_TXN_OPS } from '@quorate/client/internal'
 import type { Command } from 'commander'
 import { SCHEMA_KEY_PREFIX } from '../../../../src/schema/index.ts'
-import { mentionRollout } from '../config/report.ts'
 import {
   formatProblems,
   problemsOf,
@@ -94,8 +93,6 @@ registrations, are never overwritten or deleted.`),
       // Settle even if nothing has changed, because an earlier import may have failed to settle.
       if (!options.dryRun && client.revision > 0n)
         await settleIfRequested(client, options, { header: client })
-      // Unchanged keys were not written, so their rollout continues.
-      if (prefix.endsWith('/')) await mentionRollout(client, prefix)
     })
   example(
     command,

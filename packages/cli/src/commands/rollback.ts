@@ -1,6 +1,5 @@
 import type { RollbackResult } from '@quorate/client'
 import type { Command } from 'commander'
-import { mentionRollout } from '../config/report.ts'
 import { connect } from '../connect.ts'
 import { CommandError } from '../errors.ts'
 import { example } from '../help.ts'
@@ -26,8 +25,7 @@ export function register(program: Command): void {
       `Restore a key or a range of keys to an earlier revision.
 
 All keys change atomically, in one new revision. Keys that were created since then are deleted. Keys
-that have a lease or had one then, such as locks and service registrations, are skipped. A rollout of
-any key in the range ends.
+that have a lease or had one then, such as locks and service registrations, are skipped.
 
 etcd does not support this command.`,
     )
@@ -68,8 +66,6 @@ etcd does not support this command.`,
         }),
       })
       if (!dryRun) await settleIfRequested(client, options, { header: { revision } })
-      // The changes do not show that the rollback would end a rollout.
-      else if (options.prefix && key.endsWith('/')) await mentionRollout(client, key)
     })
   example(
     command,

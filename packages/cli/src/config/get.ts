@@ -11,7 +11,6 @@ import { summarizeValue } from '../output/values.ts'
 import { hasReason } from '../reason.ts'
 import { checkField, isRead, namesOf, type Rules, withLocal } from './checks.ts'
 import { loadProject } from './project.ts'
-import { mentionRollout } from './report.ts'
 import { normalizeJson, readSchema } from './schemas.ts'
 import { defaultOf, parseValue, readConfig, readPublished } from './stored.ts'
 
@@ -48,7 +47,6 @@ export async function get(
     json: () => Object.fromEntries(rows.map(({ name, json }) => [name, parseValue(json)])),
     rows: () => rows.map(({ name, text, note }) => ({ name, value: text, note })),
   })
-  await mentionRollout(client, prefix)
 }
 
 async function list(client: Client, command: Command): Promise<void> {
@@ -80,7 +78,6 @@ async function getField(client: Client, prefix: string, name: string, command: C
     json: () => value,
     rows: () => [{ name, value: text }],
   })
-  await mentionRollout(client, prefix)
 }
 
 async function rowOf(client: Client, rules: Rules, name: string, entry?: Entry): Promise<Row> {

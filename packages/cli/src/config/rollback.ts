@@ -8,8 +8,6 @@ import { shellWord } from '../output/shell.ts'
 import { warn } from '../output/terminal.ts'
 import { confirm } from '../prompt.ts'
 import { usageError } from '../ranges.ts'
-import { nameOf } from '../rollout/describe.ts'
-import { endRollout, ifRunning, readStatus } from '../rollout/state.ts'
 import { checkStoredFields, isRead, requireSchema, withLocal } from './checks.ts'
 import { previewChanges, reportSaved, showChanges } from './report.ts'
 import { rejectInvalid } from './schemas.ts'
@@ -29,7 +27,6 @@ export async function rollback(prefix: string, options: Options, command: Comman
   const client = await connect(command)
   const past = await withLocal(await readConfig(client, prefix, to))
   requireSchema(past)
-  const running = ifRunning((await readStatus(client, prefix)).rollout)
   const now = await readConfig(client, prefix)
   // The deployed app may have a field that this checkout lacks.
   const names = [...past.fields.keys(), ...now.fields.keys()].filter(
@@ -47,7 +44,6 @@ export async function rollback(prefix: string, options: Options, command: Comman
       EXIT.error,
       `To restore all keys, including nested ones, use "quorate rollback ${shellWord(prefix)} --prefix".`,
     )
-  if (options.dryRun && running) warn(`This would end ${nameOf(running)}.\n`)
   if (options.dryRun) return showChanges(command, now, changes)
   const mustAsk = changes.size > 0 && !options.yes && process.stdin.isTTY && process.stderr.isTTY
   if (mustAsk) {
@@ -56,15 +52,6 @@ export async function rollback(prefix: string, options: Options, command: Comman
       throw new CommandError('Canceled. Nothing was changed.')
   }
   const guard = mustAsk ? { stored: now.fields, revision: now.revision, scope: [] } : undefined
-  const saved = await commit(client, prefix, changes, { guard, message })
-  // The write has ended the rollout only if it has changed one of its fields.
-  const ending = running && endRollout(client, prefix, running, { promote: false, message })
-  const result = await ending?.catch(async (error) => {
-    await reportSaved(command, client, now, changes, saved)
-    throw error
-  })
-  // It was promoted meanwhile, so there is more to restore.
-  if (result?.state === 'PROMOTED') return rollback(prefix, options, command)
-  const revision = result && result.revision > saved ? result.revision : saved
+  const revision = await commit(client, prefix, changes, { guard, message })
   await reportSaved(command, client, now, changes, revision)
 }

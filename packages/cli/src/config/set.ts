@@ -8,15 +8,12 @@ import { addName } from '../files/items.ts'
 import { retype, shellWord } from '../output/shell.ts'
 import { printable, warn } from '../output/terminal.ts'
 import { usageError } from '../ranges.ts'
-import { alreadyRunning, rollOut } from '../rollout/start.ts'
-import { ifRunning, readStatus } from '../rollout/state.ts'
 import { checkField, isRead, type Rules, requireSchema, withLocal } from './checks.ts'
-import { previewChanges, reportSaved } from './report.ts'
+import { reportSaved } from './report.ts'
 import { allowsType, formatProblems, textToJson } from './schemas.ts'
-import { checkCommit, commit, hashOf, type Patch, parseValue, readPublished } from './stored.ts'
+import { checkCommit, commit, type Patch, parseValue, readPublished } from './stored.ts'
 
 interface SetOptions {
-  readonly rollout?: boolean
   readonly reset?: readonly string[]
   readonly verify?: boolean
   readonly message?: string
@@ -35,31 +32,17 @@ export async function set(
 ): Promise<void> {
   const client = await connect(command)
   const { patch, fields, absent } = await readPatch(client, prefix, assignments, options, command)
-  const before = { prefix, fields, revision: client.revision }
   const explain = async (error: unknown): Promise<never> => {
     if (isRejection(error)) await rejectFields(client, prefix, patch, new Map(), command)
     throw error
   }
-  if (options.rollout) {
-    const running = ifRunning((await readStatus(client, prefix)).rollout)
-    if (running) throw alreadyRunning(prefix, running)
-    // No request could tell an unchanged field from the stored one.
-    const changes = new Map(
-      [...patch].filter(([name, json]) =>
-        json ? hashOf(json) !== hashOf(fields.get(name)?.value) : !absent.has(name),
-      ),
-    )
-    if (changes.size === 0) return reportSaved(command, client, before, changes, client.revision)
-    previewChanges(before, changes)
-    return rollOut(command, client, before, changes).catch(explain)
-  }
-  // An unchanged or absent field is written too, which ends its rollout.
+  // An unchanged or absent field is written too, because it may have changed since it was read.
   const revision = await commit(client, prefix, patch, options).catch(explain)
   // The name of a record's entry may be misspelled, so do not report a reset that deletes nothing.
   const changes = new Map([...patch].filter(([name, json]) => json || !absent.has(name)))
   for (const name of patch.keys())
     if (!changes.has(name)) warn(`${printable(prefix + name)} is not set.\n`)
-  await reportSaved(command, client, before, changes, revision)
+  await reportSaved(command, client, { prefix, fields }, changes, revision)
 }
 
 /** Converts assignments to JSON, and reads the fields that they name. Throws if one is invalid. */

@@ -1,7 +1,7 @@
 /** The next steps that `quorate init` prints. */
 import { dirname, posix, relative, resolve, sep } from 'node:path'
 import { bindingsOf } from '../project/binding.ts'
-import { type App, deployCommand, deployedEnvironments } from './app.ts'
+import { deployCommand, deployedEnvironments } from './app.ts'
 import type { Definition } from './definition.ts'
 import type { Setup } from './setup.ts'
 
@@ -31,15 +31,11 @@ export function nextSteps(setup: Setup): string[] {
 }
 
 function codeStep({ app, config: { data }, definition, isEmbedded }: Setup): string {
-  if (FRAMEWORKS.some((name) => name in app.dependencies)) {
-    const step = definition
-      ? "Call config.run in your framework's middleware"
-      : 'Create a client in your server code'
-    return `${step}. See ${page('guides/frameworks')}.`
-  }
+  if (FRAMEWORKS.some((name) => name in app.dependencies))
+    return `Create a client in your server code. See ${page('guides/frameworks')}.`
   const main = resolve(app.dir, String(data.main ?? app.main ?? 'index.js'))
   const client = `connect(${isEmbedded ? 'quorate.binding' : `env.${bindingsOf(data)[0]?.binding}`})`
-  const code = definition ? configExample(client, definition, app, main) : storeExample(client)
+  const code = definition ? configExample(client, definition, main) : storeExample(client)
   const mount =
     'hono' in app.dependencies
       ? ["app.all('/quorate/*', (c) => quorate.fetch(c.req.raw))"]
@@ -49,7 +45,7 @@ function codeStep({ app, config: { data }, definition, isEmbedded }: Setup): str
         ]
   const [start, handler] =
     'hono' in app.dependencies
-      ? [code.honoApp, code.honoRoute]
+      ? [[], code.honoRoute]
       : [['// In your fetch handler:'], code.handler]
   return block(`${code.title} in ${relative('', main)}:`, [
     "import { env } from 'cloudflare:workers'",
@@ -77,29 +73,19 @@ function storeExample(client: string) {
     imports: [],
     declaration: `const q = ${client}`,
     handler,
-    honoApp: [],
     honoRoute: ["app.get('/example', async () => {", ...handler.map((line) => `  ${line}`), '})'],
   }
 }
 
-function configExample(client: string, { file, name }: Definition, app: App, main: string) {
+function configExample(client: string, { file, name }: Definition, main: string) {
   // TypeScript and bundlers resolve a .js path to the .ts file.
   const path = relative(dirname(main), file).replace(/ts$/, 'js').replaceAll(sep, posix.sep)
   return {
     title: 'Read the configuration',
-    imports: [
-      ...when('hono' in app.dependencies, "import { withConfig } from '@quorate/client/hono'"),
-      `import { ${name} } from '${path.startsWith('.') ? '' : './'}${path}'`,
-    ],
+    imports: [`import { ${name} } from '${path.startsWith('.') ? '' : './'}${path}'`],
     declaration: `const config = ${client}.config(${name})`,
-    handler: [
-      "return config.run(request.headers.get('cf-connecting-ip'), (values) => Response.json(values))",
-    ],
-    honoApp: [
-      ...when(app.tsconfig !== undefined, `// If you have your own Env type, see ${GUIDE}.`),
-      "const app = new Hono().use(withConfig(config, (c) => c.req.header('cf-connecting-ip')))",
-    ],
-    honoRoute: ["app.get('/example', (c) => c.json(c.var.config))"],
+    handler: ['return Response.json(await config.get())'],
+    honoRoute: ["app.get('/example', async (c) => c.json(await config.get()))"],
   }
 }
 

@@ -13,7 +13,7 @@ export const shop = defineConfig('shop/', {
     sale: z.boolean().default(false).describe('Whether the sale is on'),
     discount: z.number().min(0).max(100).default(10).describe('The discount in a sale, in percent'),
     banner: z.string().max(40).default('Sale').describe('The name of the sale'),
-    currency: z.string().default('USD').describe('The currency of the prices, such as USD or EUR'),
+    currency: z.enum(['USD', 'EUR', 'GBP']).default('USD').describe('The currency of the prices'),
   },
   // A Worker that starts in an outage cannot know whether you have turned the checkout off.
   fallback: { ...values, checkout: false },

@@ -364,14 +364,13 @@ test.each([
   })
 })
 
-test('config rollback validates, ends a rollout, and leaves other nested keys alone', async () => {
+test('config rollback validates, and leaves other nested keys alone', async () => {
   const { revision } = await setUp({ checkout: true, banner: '<' })
   await run('config set shop/ banner=a newer=1')
   await q.put('shop/eu/tax', '1')
-  await run('config set shop/ slug=a --rollout --detach')
   const line = `config rollback shop/ --to ${revision}`
   expect(await run(line)).toMatchObject(failure('no HTML'))
-  expect((await run(line, '--no-verify')).err).toContain('Ended the rollout of slug="a"')
+  expect((await run(line, '--no-verify')).code).toBe(0)
   expect(await stored()).toEqual({ checkout: true, banner: '<', 'eu/tax': 1 })
   expect((await run('config history shop/')).out).toContain(`Roll back to revision ${revision}`)
 })

@@ -22,7 +22,7 @@ type Variables = Readonly<Record<string, string | undefined>>
 const guide = readFileSync(join(root, 'docs/guides/environments.md'), 'utf8')
 const blocksOf = (language: string) =>
   [...guide.matchAll(new RegExp(`\`\`\`${language}\n(.*?)\n\`\`\``, 'gs'))].map(([, c = '']) => c)
-const [setUp = '', byHand = '', addUsers = '', rollout = ''] = blocksOf('sh')
+const [setUp = '', byHand = '', addUsers = ''] = blocksOf('sh')
 const { jobs } = parse(blocksOf('yaml')[0] ?? '')
 
 const ANY = defineConfig('shop/', { entries: z.unknown(), fallback: {} })
@@ -155,8 +155,7 @@ test('a change goes from a pull request to production, as the restricted users',
   writeValues({ discount: 40, limit: 5 })
   expect(await runJob('review')).toMatchObject(result(0, '30 → 40'))
   await production.q.put('shop/discount', '0')
-  for (const script of [undefined, rollout])
-    expect(await runJob('production', script)).toMatchObject(result(1, 'was set to 0 by root'))
+  expect(await runJob('production')).toMatchObject(result(1, 'was set to 0 by root'))
   expect(await production.q.get('shop/discount').text()).toBe('0')
 
   for (const [apiKey, key = ''] of [
@@ -170,9 +169,9 @@ test('a change goes from a pull request to production, as the restricted users',
     await expect(put).rejects.toMatchObject({ code: 'PERMISSION_DENIED' })
   }
 
-  // The user `ci` needs no other permission for a rollout, and its promotion counts as a push.
-  const promoted = `${rollout} --overwrite discount --detach\nnpx quorate config promote shop/`
-  expect(await runJob('production', promoted)).toMatchObject(result(0, 'Promoted as revision'))
+  // The user `ci` needs no other permission to undo that change on purpose.
+  const overwrite = 'npx quorate config push shop/ --yes --overwrite discount'
+  expect(await runJob('production', overwrite)).toMatchObject(result(0, 'Saved as revision'))
   expect(await production.q.get('shop/discount').text()).toBe('40')
   const record = await production.q.get('_quorate/pushes/shop/')
   expect(record?.revision).toBe((await production.q.get('shop/discount'))?.revision)

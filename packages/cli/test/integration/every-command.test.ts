@@ -183,18 +183,6 @@ const ROWS: Readonly<Record<string, () => Promise<void>>> = {
     await asAnn(`config rollback shop/ --to ${revision}`)
     expect(await asAnn('config get shop/')).toBe('banner = "1"\n')
   },
-  async 'config rollout, config abort, config promote'() {
-    await q.put('trial/limit', '1')
-    await q.put('_quorate/schemas/trial/', '{"additionalProperties":true}')
-    // Without traffic, no stage passes. rollout.test.ts runs rollouts that have some.
-    await asAnn('config set trial/ limit=2 --rollout --detach')
-    expect(await asAnn('config rollout trial/')).toContain('The rollout of limit=2 by ann')
-    await asAnn('config abort trial/ -m enough')
-    expect(await textOf('trial/limit')).toBe('1')
-    await asAnn('config set trial/ limit=3 --rollout --detach')
-    await asAnn('config promote trial/')
-    expect(await textOf('trial/limit')).toBe('3')
-  },
   async 'lock, elect'() {
     await Promise.all([stream('lock door', 'door/'), stream('elect chair ann', '\nann\n')])
     expect([await q.count({ prefix: 'door/' }), await q.count({ prefix: 'chair/' })]).toEqual([

@@ -1,6 +1,6 @@
 /** Tracks a client's writes to the prefixes that it caches, so that it sees its own writes. */
 
-import { compareBytes, prefixEnd } from '../base/keys.ts'
+import { compareBytes } from '../base/keys.ts'
 import type { Caller, LastWrite } from '../transport/caller.ts'
 import { operationsOf } from '../transport/requests.ts'
 
@@ -14,12 +14,6 @@ const MAX_PREFIXES = 256
 interface Keys {
   readonly key: Uint8Array
   readonly range_end?: Uint8Array | undefined
-}
-
-/** The fields that name the keys of a write. Any RPC with `key` and `range_end` is tracked. */
-interface WriteRequest extends Partial<Keys> {
-  /** The configuration of a rollout. */
-  readonly prefix?: Uint8Array
 }
 
 interface Tracked {
@@ -60,19 +54,13 @@ function startTracking(caller: Caller): Map<string, Tracked> {
   return prefixes
 }
 
-/** Reports whether a write request may change any of `keys`. */
-export function mayWrite(request: object, keys: Keys): boolean {
-  return overlaps(writtenKeys(request), keys)
-}
-
 function overlaps(written: readonly Keys[], other: Keys): boolean {
   return written.some((keys) => startsBeforeEnd(keys, other) && startsBeforeEnd(other, keys))
 }
 
 /** Returns the keys that a request may write. For a transaction, both branches count. */
 function writtenKeys(request: object): Keys[] {
-  const { key, range_end, prefix }: WriteRequest = request
-  if (prefix !== undefined) return [{ key: prefix, range_end: prefixEnd(prefix) }]
+  const { key, range_end }: Partial<Keys> = request
   if (key !== undefined) return [{ key, range_end }]
   return operationsOf(request).flatMap((op) =>
     writtenKeys(op.request_put ?? op.request_delete_range ?? op.quorate_increment ?? {}),

@@ -17,7 +17,6 @@ import {
   type CachedOptions,
   type CacheSnapshot,
   type CacheTarget,
-  type Content,
   fallbackOf,
   type Values,
 } from './snapshot.ts'
@@ -99,13 +98,9 @@ export class Refresher {
     this.#lastValues = options.fallback && fallbackOf(prefix, options.fallback)
   }
 
-  /** The content of the copy, however old. */
-  get content(): Content | undefined {
-    return this.#holder.content
-  }
-
-  get isRejected(): boolean {
-    return this.#holder.rejection !== undefined
+  /** The ID of the cluster that the copy came from. A restore changes it. */
+  get cluster(): bigint | undefined {
+    return this.#holder.content?.cluster
   }
 
   async read({
@@ -175,7 +170,7 @@ export class Refresher {
   /** What a read returns if it cannot get a valid copy. */
   get #staleValues(): Values | undefined {
     if (this.#options.maxStale !== undefined) return undefined
-    if (this.isRejected) return this.#survivesRejection ? this.#lastValues : undefined
+    if (this.#holder.rejection) return this.#survivesRejection ? this.#lastValues : undefined
     return this.#holder.content ?? this.#lastValues
   }
 

@@ -156,10 +156,7 @@ async function bestEffort<T>(work: () => Promise<T>, ms = TIMEOUT_MS): Promise<T
   }
 }
 
-function toFields({
-  content: { entries, cluster, revision, trial },
-  clusterLifetime,
-}: Copy): object {
+function toFields({ content: { entries, cluster, revision }, clusterLifetime }: Copy): object {
   const kvs = Array.from(entries.values(), (entry) => ({
     key: entry.keyBytes,
     value: entry.value,
@@ -169,5 +166,5 @@ function toFields({
     lease: entry.lease,
   }))
   const header = { cluster_id: cluster, revision }
-  return { lifetime: clusterLifetime, header, kvs, quorate_cache: { trial } }
+  return { lifetime: clusterLifetime, header, kvs }
 }

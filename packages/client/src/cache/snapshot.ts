@@ -4,7 +4,7 @@ import { invalid } from '../base/check.ts'
 import { describe, isRejection, type QuorateError } from '../base/errors.ts'
 import { type Bytes, compareBytes, KeySpace, toBytes } from '../base/keys.ts'
 import { stopwatch } from '../base/time.ts'
-import type { RangeResponse, Trial } from '../generated/messages.ts'
+import type { RangeResponse } from '../generated/messages.ts'
 import { Range } from '../generated/rpcs.ts'
 import { decodeItem } from '../internal/items.ts'
 import { type Entry, toEntry } from '../kv/entry.ts'
@@ -73,8 +73,6 @@ export interface Content {
   readonly revision: bigint
   /** Whether it came from the Cache API. Other code can write there, so it is never renewed. */
   readonly isShared: boolean
-  /** The rollout that was running at this revision, as received. A stale response has none. */
-  readonly trial: Trial | undefined
 }
 
 /** Content, and the facts that determine how long it may be served. */
@@ -196,7 +194,7 @@ export async function readCopy(
 /** Returns the content of a response, or `unchanged` at the revision of the response. */
 export function contentOf(
   space: KeySpace,
-  { header, kvs, quorate_cache: status }: Pick<RangeResponse, 'header' | 'kvs' | 'quorate_cache'>,
+  { header, kvs }: Pick<RangeResponse, 'header' | 'kvs'>,
   unchanged?: Content,
 ): Content {
   const entries = kvs.map((kv) => toEntry(space, kv))
@@ -206,7 +204,6 @@ export function contentOf(
     cluster: header?.cluster_id ?? 0n,
     revision: header?.revision ?? 0n,
     isShared: false,
-    trial: status?.stale ? undefined : status?.trial,
   }
 }
 
@@ -225,11 +222,9 @@ export function mergeCopies(current: Copy | undefined, { replaces, ...next }: Co
   const keepsOld = isSameCluster
     ? old.revision > received.revision && old !== replaces
     : later === current
-  // A rollout starts and advances without a new revision, so on a tie the later request wins.
-  const { trial } = old.revision === received.revision ? later.content : received
   return {
     ...later,
-    content: keepsOld ? old : { ...received, entries: reuse(old.entries, received.entries), trial },
+    content: keepsOld ? old : { ...received, entries: reuse(old.entries, received.entries) },
     writeId: isSameCluster ? Math.max(current.writeId, next.writeId) : later.writeId,
   }
 }

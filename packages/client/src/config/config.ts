@@ -1,20 +1,14 @@
 import {
-  CALL,
   CALL_OPTIONS,
   COMMIT,
   check,
-  DURATION,
-  FUNCTION,
   invalid,
   is,
   isPlain,
-  listOf,
-  oneOf,
   optional,
   PLAIN,
   REVISION,
   type Rule,
-  STRING,
   settings,
 } from '../base/check.ts'
 import { CACHED_OPTIONS } from '../cache/cached.ts'
@@ -26,27 +20,14 @@ import type { CommitOptions } from '../kv/transaction.ts'
 import type { CallOptions } from '../transport/caller.ts'
 import { DEFINITION } from './definition.ts'
 import { ConfigReader } from './reader.ts'
-import { countStoredRead } from './trial.ts'
 import type {
   ConfigPatch,
   ConfigRollbackResult,
-  ConfigRollout,
-  ConfigRolloutOptions,
-  ConfigRunKey,
-  ConfigRunOptions,
   ConfigSetOptions,
   ConfigSnapshot,
-  ConfigWork,
   Frozen,
 } from './types.ts'
-import {
-  type ConfigTarget,
-  endRollout,
-  getRollout,
-  rollbackConfig,
-  setConfig,
-  startRollout,
-} from './writer.ts'
+import { type ConfigTarget, rollbackConfig, setConfig } from './writer.ts'
 
 /** Options for `q.config`. */
 export interface ConfigOptions extends Pick<CachedOptions, 'shared' | 'onError'> {
@@ -72,31 +53,6 @@ const PATCH = is(
   'an object or a function',
   (value) => isPlain(value) || typeof value === 'function',
 )
-
-/** On the wire, zero would select the default, and a larger number would wrap around. */
-const COUNT = is(
-  'an integer from 1 to 2^32 - 1',
-  (value) => Number.isInteger(value) && Number(value) >= 1 && Number(value) < 2 ** 32,
-)
-const ROLLOUT_OPTIONS = settings({
-  ...CALL,
-  message: STRING,
-  stages: listOf(COUNT),
-  bakeSeconds: COUNT,
-  deadlineSeconds: COUNT,
-  minUsers: COUNT,
-  ignore: listOf(oneOf('errors', '4xx', 'redirects', 'latency', 'traffic')),
-})
-const END_PARAMETERS = { id: PAST_REVISION, options: COMMIT_OPTIONS }
-
-const RUN_PARAMETERS = {
-  key: is(
-    'a string, a number or undefined',
-    (value) => value === null || /string|number|bigint|undefined/.test(typeof value),
-  ),
-  work: FUNCTION,
-  options: settings({ ...CALL, failAfter: DURATION, route: STRING }),
-}
 
 /**
  * A typed, validated configuration that is read from memory, returned by `q.config`. Each
@@ -126,7 +82,9 @@ export class Config<Input, Output = Input> {
    * An invalid field has the newest valid one of its last four versions, or else its fallback. In
    * an outage, or if the cluster denies access, the result is the last one that was read, or else
    * the fallback. A definition that fails closed rejects instead, with a `ConfigError` if a field
-   * is invalid or missing. Inside `run`, it returns the values of that request.
+   * is invalid or missing.
+   *
+   * Call it once per request and pass the value on, because two calls can see different revisions.
    *
    * ```ts
    * const { checkout } = await config.get()
@@ -146,32 +104,7 @@ export class Config<Input, Output = Input> {
    */
   async snapshot(options?: CallOptions): Promise<ConfigSnapshot<Output>> {
     check('snapshot', arguments, { options: CALL_OPTIONS })
-    countStoredRead(this.#target.definition)
     return this.#reader().read(options ?? {})
-  }
-
-  /**
-   * Calls `work` with the configuration, and returns its result. During a guarded rollout, the keys
-   * in the trial get the trial values, and their outcomes decide whether those are promoted.
-   *
-   * Work fails if it throws, hangs, or calls `trial.fail()`. A `Response`, or a redirect or HTTP
-   * error that a framework throws, counts by its status.
-   *
-   * Inside `work`, `get` and `snapshot` return the same values, until `work` ends, `failAfter`
-   * passes, or `work` writes under the prefix. A nested `run` with the same key or none is part of
-   * the same request. This needs AsyncLocalStorage. Without it, `get` returns the stored values.
-   *
-   * ```ts
-   * const response = await config.run('ann', ({ rateLimit }) => Response.json({ rateLimit }))
-   * ```
-   */
-  async run<T>(
-    key: ConfigRunKey,
-    work: ConfigWork<Output, T>,
-    options: ConfigRunOptions = {},
-  ): Promise<T> {
-    check('run', arguments, RUN_PARAMETERS)
-    return this.#reader().run(key, work, options)
   }
 
   /**
@@ -197,68 +130,8 @@ export class Config<Input, Output = Input> {
   }
 
   /**
-   * Starts a guarded rollout of `patch`, which it validates like `set`, and returns the rollout's
-   * ID. The cluster gives the change to more and more users of `run`, and then promotes or aborts
-   * it. Rejects with reason `rolloutRunning` if the configuration already has one. Experimental.
-   *
-   * ```ts
-   * const { id } = await config.rollout({ rateLimit: 50 }, { message: 'Try a lower limit' })
-   * ```
-   */
-  async rollout(
-    patch: ConfigPatch<Input>,
-    options: ConfigRolloutOptions = {},
-  ): Promise<Pick<ConfigRollout, 'id'>> {
-    check('rollout', arguments, { patch: PLAIN, options: ROLLOUT_OPTIONS })
-    return startRollout(this.#target, patch, options)
-  }
-
-  /**
-   * Returns the running rollout, or else the last one, or null if there has been none. The call
-   * needs a quorum and wakes the cluster, so do not make it in every request.
-   *
-   * ```ts
-   * const rollout = await config.getRollout()
-   * console.log(rollout?.state, rollout?.reason)
-   * ```
-   */
-  async getRollout(options: CallOptions = {}): Promise<ConfigRollout | null> {
-    check('getRollout', arguments, { options: CALL_OPTIONS })
-    return getRollout(this.#target, options)
-  }
-
-  /**
-   * Ends a rollout and keeps the stored values. With `settle`, no request that starts afterward
-   * gets the trial values. Rejects with reason `rolloutNotRunning` if the rollout has ended.
-   *
-   * ```ts
-   * const { id } = await config.rollout({ rateLimit: 50 })
-   * await config.abortRollout(id, { settle: true, message: 'Customers are complaining' })
-   * ```
-   */
-  async abortRollout(id: bigint, options: CommitOptions = {}): Promise<WriteResult> {
-    check('abortRollout', arguments, END_PARAMETERS)
-    return endRollout(this.#target, id, false, options)
-  }
-
-  /**
-   * Ends a rollout and stores its change, without waiting for evidence. Rejects with reason
-   * `rolloutNotRunning` if the rollout has already ended.
-   *
-   * ```ts
-   * const { id } = await config.rollout({ rateLimit: 50 })
-   * await config.promoteRollout(id, { settle: true })
-   * ```
-   */
-  async promoteRollout(id: bigint, options: CommitOptions = {}): Promise<WriteResult> {
-    check('promoteRollout', arguments, END_PARAMETERS)
-    return endRollout(this.#target, id, true, options)
-  }
-
-  /**
    * Lists the changes under the configuration's prefix, newest first, with the time, user and
    * message of each. It works like `q.history`, and the key of each change is the field's name.
-   * The end of a rollout is a revision too, with its result in `rollouts`.
    *
    * ```ts
    * for (const { revision, user, message } of (await config.history({ limit: 10 })).revisions)

@@ -1,27 +1,14 @@
 /** Converts the cache's snapshots to configurations. field.ts has the rule for each field. */
 import { type ErrorHandler, logError, report } from '../cache/errors.ts'
 import { Refresher } from '../cache/refresher.ts'
-import type { CachedOptions, Content, Values } from '../cache/snapshot.ts'
-import type { Rejection } from '../generated/messages.ts'
+import type { CachedOptions, Values } from '../cache/snapshot.ts'
 import type { CallOptions } from '../transport/caller.ts'
 import { choiceOf, fallbacksOf } from './definition.ts'
 import { Field } from './field.ts'
 import { Lookups } from './lookups.ts'
-import { Reporter, reasonOf } from './reporter.ts'
-import { Run } from './run.ts'
-import { Trials } from './trial.ts'
-import {
-  ConfigError,
-  type ConfigRunKey,
-  type ConfigRunOptions,
-  type ConfigSnapshot,
-  type ConfigWork,
-  type Frozen,
-} from './types.ts'
+import { ConfigError, type ConfigSnapshot, type Frozen } from './types.ts'
 import { type Choice, isFieldName, objectOf } from './values.ts'
 import type { ConfigTarget } from './writer.ts'
-
-const FAIL_AFTER_MS = 10_000
 
 /** The fields of one copy of the keys. */
 interface View<Output> extends Pick<ConfigSnapshot<Output>, 'invalid'> {
@@ -29,20 +16,10 @@ interface View<Output> extends Pick<ConfigSnapshot<Output>, 'invalid'> {
   readonly entries: Values['entries']
   readonly cluster: bigint | undefined
   readonly fields: ReadonlyMap<string, Field>
-  /** The invalid fields that the cluster has yet to be told about. */
-  readonly unreported: Rejection[]
   /** The fields that still needed a lookup when `value` was computed. */
   unresolved: readonly Field[]
   /** What reads return or throw. */
   value: Frozen<Output> | ConfigError
-}
-
-/** The stored values, and their source. */
-interface Stored<Output> {
-  readonly snapshot: ConfigSnapshot<Output>
-  readonly cluster: bigint | undefined
-  /** Their copy, unless it is stale. */
-  readonly fresh: Content | undefined
 }
 
 /** Validates each change of a field once, and remembers the result. */
@@ -50,7 +27,6 @@ export class ConfigReader<Output> {
   readonly #target: ConfigTarget
   readonly #onError: ErrorHandler
   readonly #cache: Refresher
-  readonly #trials: Trials
   readonly #fallbacks: ReadonlyMap<string, Choice>
   readonly #lookups: Lookups
   #view: View<Output> | undefined
@@ -58,7 +34,6 @@ export class ConfigReader<Output> {
   constructor(target: ConfigTarget, options: CachedOptions) {
     this.#target = target
     this.#onError = options.onError ?? logError
-    this.#trials = new Trials(target)
     const survivesRejection = target.definition.fallback !== undefined
     this.#cache = new Refresher({ ...target, prefix: '' }, options, { survivesRejection })
     this.#fallbacks = fallbacksOf(target.definition)
@@ -66,45 +41,14 @@ export class ConfigReader<Output> {
   }
 
   async read(options: CallOptions): Promise<ConfigSnapshot<Output>> {
-    const { snapshot } = await this.#read(options, '')
+    const copy = await this.#cache.read(options)
+    const { value, invalid } = await this.#viewOf(copy, options)
+    if (value instanceof ConfigError) throw value
+    const { revision, stale, error } = copy
+    const snapshot = { value, revision, stale, error, invalid }
     // Unlike `withJSON`, this leaves the app's own values to their `toJSON` methods.
     const toJSON = () => ({ ...snapshot, revision: String(snapshot.revision) })
     return Object.defineProperty({ ...snapshot }, 'toJSON', { value: toJSON })
-  }
-
-  async run<T>(
-    key: ConfigRunKey,
-    work: ConfigWork<Output, T>,
-    { failAfter = FAIL_AFTER_MS, route = '', ...options }: ConfigRunOptions,
-  ): Promise<T> {
-    const user = String(key ?? '')
-    const found = await this.#read(options, user)
-    if (found instanceof Run) return found.join(work)
-    const { snapshot, cluster, fresh } = found
-    const assignment = fresh?.trial
-      ? await this.#trials.assign(snapshot, fresh, user, failAfter, route)
-      : { snapshot, isTrial: false }
-    return new Run({ target: this.#target, cluster, user, failAfter }, assignment).start(work)
-  }
-
-  /** Returns the run that the caller is part of, or else the stored values. */
-  async #read(options: CallOptions, user: string): Promise<Run<Output> | Stored<Output>> {
-    const run = Run.around<Output>(this.#target, user)
-    if (run) return run
-    const copy = await this.#cache.read(options)
-    const { entries, revision, stale, error } = copy
-    const { content, isRejected } = this.#cache
-    // A stale copy may have missed the end of its trial, and a refresh may have just replaced it.
-    const fresh = !stale && content?.entries === entries ? content : undefined
-    const { value, invalid, unreported } = await this.#viewOf(copy, options)
-    // Otherwise, every isolate that shares the copy would report.
-    if (unreported.length > 0 && fresh?.isShared === false)
-      new Reporter(this.#target, fresh.cluster).reject(unreported.splice(0))
-    if (value instanceof ConfigError) throw value
-    const snapshot = { value, revision, stale, error, invalid }
-    // A rejected client must not get newer values by joining the run of another client.
-    const cluster = isRejected ? undefined : content?.cluster
-    return Run.around<Output>(this.#target, user, cluster) ?? { snapshot, cluster, fresh }
   }
 
   async #viewOf(copy: Values, options: CallOptions): Promise<View<Output>> {
@@ -123,13 +67,12 @@ export class ConfigReader<Output> {
   #createView({ entries, revision }: Values): View<Output> {
     const { definition } = this.#target
     const hasCopy = revision > 0n
-    const cluster = hasCopy ? this.#cache.content?.cluster : undefined
+    const cluster = hasCopy ? this.#cache.cluster : undefined
     // A restored cluster reuses revisions and versions for other values.
     const known = this.#view?.cluster === cluster ? this.#view?.fields : undefined
     const keys = (hasCopy ? entries : this.#fallbacks).keys()
     const fields = new Map<string, Field>()
     const invalid = []
-    const unreported: Rejection[] = []
     for (const name of definition.entries ? keys : Object.keys(definition.fields)) {
       if (!isFieldName(name)) continue
       const [entry, fallback] = [entries.get(name), this.#fallbacks.get(name)]
@@ -143,16 +86,11 @@ export class ConfigReader<Output> {
       // An absent field is not invalid if it has a fallback.
       if (!issues || (!entry && field.served)) continue
       invalid.push({ field: name, issues })
-      unreported.push({
-        field: name,
-        mod_revision: entry?.revision ?? 0n,
-        reason: reasonOf(issues),
-      })
       if (field !== known?.get(name)) report(this.#onError, this.#errorOf(issues))
     }
     const unresolved = [...fields.values()].filter(isUnresolved)
     const value = this.#valueOf(fields)
-    return { entries, cluster, fields, invalid, unreported, unresolved, value }
+    return { entries, cluster, fields, invalid, unresolved, value }
   }
 
   /** Returns an error only if the definition fails closed. */

@@ -3,7 +3,6 @@
 import { type Code, QuorateError } from '../base/errors.ts'
 import type { WriteResult } from '../kv/operations.ts'
 import type { CommitOptions } from '../kv/transaction.ts'
-import type { CallOptions } from '../transport/caller.ts'
 
 /**
  * The part of the [Standard Schema](https://standardschema.dev) interface that `q.config` uses.
@@ -126,37 +125,6 @@ export interface ConfigSnapshot<Output> {
   readonly invalid: readonly { readonly field: string; readonly issues: readonly ConfigIssue[] }[]
 }
 
-/**
- * What `config.run` assigns to the trial or the control group, such as a user's ID. If it is null,
- * undefined or empty, the request gets the stored values, and a rollout learns nothing from it.
- */
-export type ConfigRunKey = string | number | bigint | null | undefined
-
-/** The part that one request has in a guarded rollout. */
-export interface ConfigTrial {
-  /** True if the request has received the trial values. Always false outside a rollout. */
-  readonly isTrial: boolean
-  /** Counts the request as failed, whatever it returns. Call it before the work has finished. */
-  fail(): void
-}
-
-/** The function that `config.run` calls with the configuration for one request. */
-export type ConfigWork<Output, T> = (value: Frozen<Output>, trial: ConfigTrial) => T | Promise<T>
-
-/** Options for `config.run`. `signal` and `timeout` apply only to reading the configuration. */
-export interface ConfigRunOptions extends CallOptions {
-  /**
-   * The time in milliseconds after which unfinished work counts as failed, and its reads return the
-   * current values. The work itself is not interrupted. Defaults to 10,000.
-   */
-  readonly failAfter?: number | undefined
-  /**
-   * Names the kind of request, such as `POST /orders/:id`. A rollout compares up to 16 routes
-   * separately, so that busy ones do not hide a broken one. Pass a pattern, not the URL's path.
-   */
-  readonly route?: string | undefined
-}
-
 /** Options for `config.set`. */
 export interface ConfigSetOptions extends CommitOptions {
   /**
@@ -165,36 +133,6 @@ export interface ConfigSetOptions extends CommitOptions {
    * without overwriting a change that its user has not seen.
    */
   readonly ifRevision?: bigint | undefined
-}
-
-/** Options for `config.rollout`. */
-export interface ConfigRolloutOptions extends CallOptions {
-  /** Says why the change is made. It appears in the history when the rollout ends. */
-  readonly message?: string | undefined
-  /** The percentage of users at each stage: ascending, from 1 to 50. Defaults to `[1, 10, 50]`. */
-  readonly stages?: readonly number[] | undefined
-  /** How long each stage runs at least. Defaults to 300. */
-  readonly bakeSeconds?: number | undefined
-  /** The time after which the cluster aborts a rollout that is still running. Defaults to a day. */
-  readonly deadlineSeconds?: number | undefined
-  /** How many users of each group a promotion needs: at least 2. Defaults to 15. */
-  readonly minUsers?: number | undefined
-  /** The signals that the change is meant to move, and that therefore do not count as harm. */
-  readonly ignore?: readonly ('errors' | '4xx' | 'redirects' | 'latency' | 'traffic')[] | undefined
-}
-
-/** The result of `config.getRollout`. */
-export interface ConfigRollout {
-  readonly id: bigint
-  readonly state: 'running' | 'promoted' | 'aborted'
-  /** The changed fields. This and `reason` are empty unless the caller may read them all. */
-  readonly fields: readonly string[]
-  /** The percentage of users in the trial. It is 0 while the cluster measures the traffic. */
-  readonly percent: number
-  /** In plain words, what the rollout is waiting for, or why it ended. */
-  readonly reason: string
-  /** The revision at which it ended, which you can pass to `q.settle`. Null while it is running. */
-  readonly revision: bigint | null
 }
 
 /** The result of `config.rollback`. */

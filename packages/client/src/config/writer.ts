@@ -2,14 +2,13 @@
 
 import { PLAIN } from '../base/check.ts'
 import { QuorateError, toError } from '../base/errors.ts'
-import { type KeySpace, type Range, toBytes, toText } from '../base/keys.ts'
+import { type KeySpace, type Range, toText } from '../base/keys.ts'
 import { withJSON } from '../base/stringify.ts'
 import { sleep, stopwatch } from '../base/time.ts'
 import { settleWrite } from '../cache/settle.ts'
-import { EndRollout, GetRollout, StartRollout } from '../generated/rpcs.ts'
 import type { Entry } from '../kv/entry.ts'
 import type { HistoryOptions, HistoryPage, RollbackOptions, RollbackResult } from '../kv/history.ts'
-import * as op from '../kv/operations.ts'
+import type * as op from '../kv/operations.ts'
 import type { CommitOptions, Transaction } from '../kv/transaction.ts'
 import type { Caller, CallOptions } from '../transport/caller.ts'
 import { choiceOf, schemaOf, validateField } from './definition.ts'
@@ -19,8 +18,6 @@ import {
   ConfigError,
   type ConfigIssue,
   type ConfigRollbackResult,
-  type ConfigRollout,
-  type ConfigRolloutOptions,
   type ConfigSetOptions,
   RESET,
 } from './types.ts'
@@ -80,55 +77,6 @@ export async function rollbackConfig(
   requireValid(definition, restored)
   const { changes: _, changed: __, ...result } = await keys.rollback(ALL, revision, options)
   return withJSON(result)
-}
-
-/** Implements `config.rollout`. */
-export async function startRollout(
-  { definition, space, caller }: ConfigTarget,
-  patch: object,
-  options: ConfigRolloutOptions,
-): Promise<Pick<ConfigRollout, 'id'>> {
-  const { signal, timeout = caller.timeout, message, stages, ignore } = options
-  const changes = encode(definition, patch)
-  requireValid(definition, changes)
-  const request = {
-    prefix: space.key(''),
-    changes: Array.from(changes, ([field, json]) => ({ field, value: toBytes(json ?? '') })),
-    message,
-    stages,
-    ignore,
-    bake_seconds: options.bakeSeconds,
-    deadline_seconds: options.deadlineSeconds,
-    min_users: options.minUsers,
-  }
-  const { id } = await caller.call(StartRollout, request, { signal, timeout })
-  return withJSON({ id })
-}
-
-/** Implements `config.getRollout`. */
-export async function getRollout(
-  { space, caller }: ConfigTarget,
-  options: CallOptions,
-): Promise<ConfigRollout | null> {
-  const { rollout } = await caller.call(GetRollout, { prefix: space.key('') }, options)
-  if (rollout === undefined) return null
-  const { id, percent, reason } = rollout
-  const state = rollout.state.toLowerCase() as ConfigRollout['state']
-  const fields = rollout.changes.map(({ field }) => field)
-  return withJSON({ id, state, fields, percent, reason, revision: rollout.revision || null })
-}
-
-/** Implements `config.abortRollout` and `config.promoteRollout`. */
-export function endRollout(
-  { space, caller }: ConfigTarget,
-  id: bigint,
-  promote: boolean,
-  { settle, message, ...options }: CommitOptions,
-): Promise<op.WriteResult> {
-  const request = { prefix: space.key(''), id, promote, message }
-  const write = async () =>
-    withJSON({ revision: op.revisionOf(await caller.call(EndRollout, request, options)) })
-  return settle ? settleWrite(caller, write, options) : write()
 }
 
 /** A fixed patch is one unconditional write. A function runs again after a conflict. */
@@ -204,9 +152,7 @@ function runUpdate(
   for (const [name, json] of changes) {
     used.add(name)
     const before = stored.get(name)?.value
-    // An unchanged field is written too, which ends its rollout. It keeps its exact text.
-    if (before && JSON.stringify(parse(name, before).value) === json)
-      changes.set(name, toText(before))
+    if (before && JSON.stringify(parse(name, before).value) === json) changes.delete(name)
     else if (roundsInteger(before, json))
       throw new ConfigError('FAILED_PRECONDITION', summaryOf(definition), [
         { path: [name], message: ROUNDED },

@@ -22,12 +22,6 @@ export type EventType = (typeof EventType)[number]
 export const FilterType = ['NOPUT', 'NODELETE'] as const
 export type FilterType = (typeof FilterType)[number]
 
-export const State = ['RUNNING', 'PROMOTED', 'ABORTED'] as const
-export type State = (typeof State)[number]
-
-export const Outcome = ['STARTED', 'OK', 'ERROR', 'CLIENT_ERROR', 'REDIRECT', 'ANONYMOUS'] as const
-export type Outcome = (typeof Outcome)[number]
-
 export const Cause = ['REQUEST', 'LEASE_REVOKED', 'LEASE_EXPIRED', 'ROLLBACK'] as const
 export type Cause = (typeof Cause)[number]
 
@@ -122,13 +116,11 @@ export interface CacheStatus {
   readonly lifetime_ms: bigint
   readonly unchanged: boolean
   readonly stale: boolean
-  readonly trial?: Trial
 }
 export const CacheStatus: Message<CacheStatus> = {
   lifetime_ms: [1, 'int64'],
   unchanged: [2, 'bool'],
   stale: [3, 'bool'],
-  trial: [4, () => Trial],
 }
 
 export interface RangeResponse {
@@ -424,208 +416,12 @@ export const GetSchemaResponse: Message<GetSchemaResponse> = {
   more: [5, 'bool'],
 }
 
-export interface RolloutChange {
-  readonly field: string
-  readonly value: Uint8Array
-  readonly mod_revision: bigint
-}
-export const RolloutChange: Message<RolloutChange> = {
-  field: [1, 'string'],
-  value: [2, 'bytes'],
-  mod_revision: [3, 'int64'],
-}
-
-export interface StartRolloutRequest {
-  readonly prefix: Uint8Array
-  readonly changes: readonly RolloutChange[]
-  readonly message: string
-  readonly stages: readonly number[]
-  readonly bake_seconds: number
-  readonly deadline_seconds: number
-  readonly min_users: number
-  readonly ignore: readonly string[]
-  readonly guarded: boolean
-  readonly companion?: KeyValue
-}
-export const StartRolloutRequest: Message<StartRolloutRequest> = {
-  prefix: [1, 'bytes'],
-  changes: [2, () => RolloutChange, 'list'],
-  message: [3, 'string'],
-  stages: [4, 'uint32', 'list'],
-  bake_seconds: [5, 'uint32'],
-  deadline_seconds: [6, 'uint32'],
-  min_users: [7, 'uint32'],
-  ignore: [8, 'string', 'list'],
-  guarded: [9, 'bool'],
-  companion: [10, () => KeyValue],
-}
-
-export interface StartRolloutResponse {
-  readonly header?: ResponseHeader
-  readonly id: bigint
-}
-export const StartRolloutResponse: Message<StartRolloutResponse> = {
-  header: [1, () => ResponseHeader],
-  id: [2, 'int64'],
-}
-
-export interface EndRolloutRequest {
-  readonly prefix: Uint8Array
-  readonly id: bigint
-  readonly promote: boolean
-  readonly message: string
-}
-export const EndRolloutRequest: Message<EndRolloutRequest> = {
-  prefix: [1, 'bytes'],
-  id: [2, 'int64'],
-  promote: [3, 'bool'],
-  message: [4, 'string'],
-}
-
-export interface EndRolloutResponse {
-  readonly header?: ResponseHeader
-}
-export const EndRolloutResponse: Message<EndRolloutResponse> = {
-  header: [1, () => ResponseHeader],
-}
-
-export interface GetRolloutRequest {
-  readonly prefix: Uint8Array
-  readonly serializable: boolean
-}
-export const GetRolloutRequest: Message<GetRolloutRequest> = {
-  prefix: [1, 'bytes'],
-  serializable: [2, 'bool'],
-}
-
-export interface GetRolloutResponse {
-  readonly header?: ResponseHeader
-  readonly rollout?: Rollout
-  readonly rejections: readonly Rejection[]
-}
-export const GetRolloutResponse: Message<GetRolloutResponse> = {
-  header: [1, () => ResponseHeader],
-  rollout: [2, () => Rollout],
-  rejections: [3, () => Rejection, 'list'],
-}
-
-export interface Rollout {
-  readonly id: bigint
-  readonly state: State
-  readonly changes: readonly RolloutChange[]
-  readonly user: string
-  readonly message: string
-  readonly started_at: bigint
-  readonly deadline: bigint
-  readonly stages: readonly number[]
-  readonly percent: number
-  readonly reason: string
-  readonly trial?: RolloutGroup
-  readonly control?: RolloutGroup
-  readonly revision: bigint
-  readonly summary: string
-  readonly prefix: Uint8Array
-  readonly hashes: readonly string[]
-  readonly overridden: boolean
-}
-export const Rollout: Message<Rollout> = {
-  id: [1, 'int64'],
-  state: [2, State],
-  changes: [3, () => RolloutChange, 'list'],
-  user: [4, 'string'],
-  message: [5, 'string'],
-  started_at: [6, 'int64'],
-  deadline: [7, 'int64'],
-  stages: [8, 'uint32', 'list'],
-  percent: [9, 'uint32'],
-  reason: [10, 'string'],
-  trial: [11, () => RolloutGroup],
-  control: [12, () => RolloutGroup],
-  revision: [13, 'int64'],
-  summary: [14, 'string'],
-  prefix: [20, 'bytes'],
-  hashes: [21, 'string', 'list'],
-  overridden: [22, 'bool'],
-}
-
-export interface RolloutGroup {
-  readonly users: number
-  readonly error_ppm: number
-  readonly client_error_ppm: number
-  readonly redirect_ppm: number
-  readonly latency_ms: number
-}
-export const RolloutGroup: Message<RolloutGroup> = {
-  users: [1, 'uint32'],
-  error_ppm: [2, 'uint32'],
-  client_error_ppm: [3, 'uint32'],
-  redirect_ppm: [4, 'uint32'],
-  latency_ms: [5, 'uint32'],
-}
-
-export interface Trial {
-  readonly id: bigint
-  readonly step: number
-  readonly percent: number
-  readonly trial_one_in: number
-  readonly control_one_in: number
-  readonly changes: readonly RolloutChange[]
-}
-export const Trial: Message<Trial> = {
-  id: [1, 'int64'],
-  step: [2, 'uint32'],
-  percent: [3, 'uint32'],
-  trial_one_in: [4, 'uint32'],
-  control_one_in: [5, 'uint32'],
-  changes: [6, () => RolloutChange, 'list'],
-}
-
-export interface ReportRolloutRequest {
-  readonly prefix: Uint8Array
-  readonly id: bigint
-  readonly step: number
-  readonly user: number
-  readonly trial: boolean
-  readonly outcome: Outcome
-  readonly fields_read: number
-  readonly duration_ms: number
-  readonly rejections: readonly Rejection[]
-  readonly route: string
-}
-export const ReportRolloutRequest: Message<ReportRolloutRequest> = {
-  prefix: [1, 'bytes'],
-  id: [2, 'int64'],
-  step: [3, 'uint32'],
-  user: [4, 'uint32'],
-  trial: [5, 'bool'],
-  outcome: [6, Outcome],
-  fields_read: [7, 'uint32'],
-  duration_ms: [8, 'uint32'],
-  rejections: [9, () => Rejection, 'list'],
-  route: [10, 'string'],
-}
-
-export type ReportRolloutResponse = Readonly<Record<never, never>>
-export const ReportRolloutResponse: Message<ReportRolloutResponse> = {}
-
-export interface Rejection {
-  readonly field: string
-  readonly mod_revision: bigint
-  readonly reason: string
-}
-export const Rejection: Message<Rejection> = {
-  field: [1, 'string'],
-  mod_revision: [2, 'int64'],
-  reason: [3, 'string'],
-}
-
 export interface HistoryRequest {
   readonly key: Uint8Array
   readonly range_end: Uint8Array
   readonly max_revision: bigint
   readonly limit: bigint
   readonly keys_only: boolean
-  readonly rollouts_only: boolean
 }
 export const HistoryRequest: Message<HistoryRequest> = {
   key: [1, 'bytes'],
@@ -633,7 +429,6 @@ export const HistoryRequest: Message<HistoryRequest> = {
   max_revision: [3, 'int64'],
   limit: [4, 'int64'],
   keys_only: [5, 'bool'],
-  rollouts_only: [6, 'bool'],
 }
 
 export interface RevisionChanges {
@@ -645,7 +440,6 @@ export interface RevisionChanges {
   readonly restored_revision: bigint
   readonly events: readonly Event[]
   readonly truncated: boolean
-  readonly rollouts: readonly Rollout[]
 }
 export const RevisionChanges: Message<RevisionChanges> = {
   revision: [1, 'int64'],
@@ -656,7 +450,6 @@ export const RevisionChanges: Message<RevisionChanges> = {
   restored_revision: [6, 'int64'],
   events: [7, () => Event, 'list'],
   truncated: [8, 'bool'],
-  rollouts: [9, () => Rollout, 'list'],
 }
 
 export interface HistoryResponse {

@@ -62,32 +62,6 @@ export const GetSchema: Rpc<etcd.GetSchemaRequest, etcd.GetSchemaResponse> = {
   request: etcd.GetSchemaRequest,
   response: etcd.GetSchemaResponse,
 }
-export const StartRollout: Rpc<etcd.StartRolloutRequest, etcd.StartRolloutResponse> = {
-  method: 90,
-  path: 'rollout/start',
-  request: etcd.StartRolloutRequest,
-  response: etcd.StartRolloutResponse,
-  writes: true,
-}
-export const EndRollout: Rpc<etcd.EndRolloutRequest, etcd.EndRolloutResponse> = {
-  method: 91,
-  path: 'rollout/end',
-  request: etcd.EndRolloutRequest,
-  response: etcd.EndRolloutResponse,
-  writes: true,
-}
-export const GetRollout: Rpc<etcd.GetRolloutRequest, etcd.GetRolloutResponse> = {
-  method: 92,
-  path: 'rollout/get',
-  request: etcd.GetRolloutRequest,
-  response: etcd.GetRolloutResponse,
-}
-export const ReportRollout: Rpc<etcd.ReportRolloutRequest, etcd.ReportRolloutResponse> = {
-  method: 93,
-  path: 'rollout/observe',
-  request: etcd.ReportRolloutRequest,
-  response: etcd.ReportRolloutResponse,
-}
 export const Watch: Rpc<etcd.WatchRequest, etcd.WatchResponse> = {
   method: 10,
   path: 'watch',

@@ -3,7 +3,7 @@
 import { BOOLEAN, CALL, COMMIT, integer, REVISION, settings } from '../base/check.ts'
 import { type Bytes, type KeySpace, type Range, toText } from '../base/keys.ts'
 import { withJSON } from '../base/stringify.ts'
-import type { RevisionChanges, Rollout } from '../generated/messages.ts'
+import type { RevisionChanges } from '../generated/messages.ts'
 import { History, Rollback } from '../generated/rpcs.ts'
 import type { Caller, CallOptions } from '../transport/caller.ts'
 import type { WriteResult } from './operations.ts'
@@ -17,7 +17,7 @@ export interface HistoryOptions extends CallOptions {
   readonly maxRevision?: bigint | undefined
   /** The maximum number of revisions to return. Default: 100. */
   readonly limit?: number | undefined
-  /** Returns entries with empty values, and no previous entries or rollouts. */
+  /** Returns entries with empty values, and no previous entries. */
   readonly keysOnly?: boolean | undefined
 }
 
@@ -35,8 +35,6 @@ export interface HistoryRevision {
   /** The revision that a rollback restored, or null. */
   readonly restoredRevision: bigint | null
   readonly changes: readonly Change[]
-  /** Set if it ended rollouts of prefixes in the range. It may then have no `changes`. */
-  readonly rollouts?: readonly Rollout[]
   /** Whether some changes were omitted because they do not fit in a page. */
   readonly truncated: boolean
 }
@@ -128,7 +126,6 @@ function toRevision(space: KeySpace, changes: RevisionChanges): HistoryRevision 
     cause: CAUSES[changes.cause],
     restoredRevision: changes.restored_revision || null,
     changes: changes.events.map((event) => toChange(space, event)),
-    ...(changes.rollouts.length > 0 && { rollouts: changes.rollouts }),
     truncated: changes.truncated,
   })
 }

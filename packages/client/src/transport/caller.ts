@@ -9,7 +9,6 @@ import {
   QuorateError,
   toError,
 } from '../base/errors.ts'
-import { openContexts } from '../base/request-context.ts'
 import {
   abortable,
   after,
@@ -371,7 +370,6 @@ export class Caller {
     const unknownId = isUnknown ? id : this.lastWrite.unknownId
     this.lastWrite = { id, revision: this.revision, unknownId }
     this.onWrite?.(request)
-    for (const context of openContexts()) context.onWrite(request)
   }
 
   /**

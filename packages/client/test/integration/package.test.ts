@@ -59,7 +59,7 @@ beforeAll(() => {
   writeFileSync(join(project, 'package.json'), '{"type":"module","private":true}')
   run('npm', 'install', '--offline', ...TARBALLS.map((name) => `./${name}`))
   mkdirSync(join(project, 'node_modules/@types'))
-  for (const name of ['@types/node', 'undici-types', '@cloudflare', '@openfeature', 'hono', 'zod'])
+  for (const name of ['@types/node', 'undici-types', '@cloudflare', '@openfeature', 'zod'])
     link(name)
   // Unpack the provider by hand, because npm would fetch its dependencies from the registry.
   const provider = join(project, 'node_modules/@quorate/openfeature')

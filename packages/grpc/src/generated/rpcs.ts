@@ -9,10 +9,6 @@ export type RpcName =
   | 'History'
   | 'Rollback'
   | 'GetSchema'
-  | 'StartRollout'
-  | 'EndRollout'
-  | 'GetRollout'
-  | 'ReportRollout'
   | 'Watch'
   | 'LeaseGrant'
   | 'LeaseKeepAlive'
@@ -165,46 +161,6 @@ export const RPCS = {
     id: 87,
     grpcPath: '/quoratepb.Revisions/GetSchema',
     paths: [ '/v3/schema' ],
-    requestStream: false,
-    responseStream: false,
-    write: false,
-    blocking: false,
-  },
-  StartRollout: {
-    name: 'StartRollout',
-    id: 90,
-    grpcPath: '/quoratepb.Revisions/StartRollout',
-    paths: [ '/v3/rollout/start' ],
-    requestStream: false,
-    responseStream: false,
-    write: true,
-    blocking: false,
-  },
-  EndRollout: {
-    name: 'EndRollout',
-    id: 91,
-    grpcPath: '/quoratepb.Revisions/EndRollout',
-    paths: [ '/v3/rollout/end' ],
-    requestStream: false,
-    responseStream: false,
-    write: true,
-    blocking: false,
-  },
-  GetRollout: {
-    name: 'GetRollout',
-    id: 92,
-    grpcPath: '/quoratepb.Revisions/GetRollout',
-    paths: [ '/v3/rollout/get' ],
-    requestStream: false,
-    responseStream: false,
-    write: false,
-    blocking: false,
-  },
-  ReportRollout: {
-    name: 'ReportRollout',
-    id: 93,
-    grpcPath: '/quoratepb.Revisions/ReportRollout',
-    paths: [ '/v3/rollout/observe' ],
     requestStream: false,
     responseStream: false,
     write: false,

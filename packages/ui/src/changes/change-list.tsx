@@ -3,7 +3,6 @@ import type { Change } from '@quorate/client'
 import { ArrowRight } from 'lucide'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import { isResultKey } from '../../../../src/rollout/index.ts'
 import { type Raw, toRaw } from '../keys/raw.ts'
 import { Icon } from '../parts/icon.tsx'
 import { Badge } from '../parts/layout.tsx'
@@ -74,7 +73,7 @@ export function ChangeList({ changes, first, compact, hidesKeys, actionFor }: Ch
               </div>
               {actionFor?.(key)}
             </div>
-            {!compact && !isInline && !isResultKey(key) && <Diff from={from} to={to} />}
+            {!compact && !isInline && <Diff from={from} to={to} />}
           </div>
         )
       })}

@@ -1,7 +1,6 @@
 /** Reads and follows the history of the keys that the user may read. */
 import type { Change, HistoryPage, HistoryRevision } from '@quorate/client'
 import { useState } from 'preact/hooks'
-import { RESULT_KEY_PREFIX } from '../../../../src/rollout/index.ts'
 import type { Span } from '../keys/raw.ts'
 import { readableSpans, toClientRange } from '../keys/read.ts'
 import { useRetrying } from '../parts/retry.ts'
@@ -23,11 +22,11 @@ export interface Filter {
   readonly showsLeased: boolean
 }
 
-function matches({ user, changes, rollouts }: HistoryRevision, filter: Filter): boolean {
+function matches({ user, changes }: HistoryRevision, filter: Filter): boolean {
   const isShown = ({ entry, previous }: Change) => entry?.lease === 0n || previous?.lease === 0n
   return (
     (user ?? '').toLowerCase().includes(filter.author.toLowerCase()) &&
-    (filter.showsLeased || rollouts !== undefined || changes.some(isShown))
+    (filter.showsLeased || changes.some(isShown))
   )
 }
 
@@ -145,10 +144,7 @@ function merge(a: HistoryPage, b: HistoryPage, limit: number): HistoryPage {
     const other = byRevision.get(entry.revision)
     const changes = [...(other?.changes ?? []), ...entry.changes]
     const truncated = entry.truncated || other?.truncated === true
-    // A result is in the history of its prefix, and in that of its own key.
-    const ended = [...(other?.rollouts ?? []), ...(entry.rollouts ?? [])]
-    const rollouts = [...new Map(ended.map((each) => [each.id, each])).values()]
-    byRevision.set(entry.revision, { ...entry, changes, truncated, ...(ended[0] && { rollouts }) })
+    byRevision.set(entry.revision, { ...entry, changes, truncated })
   }
   const all = [...byRevision.values()].sort((x, y) => Number(y.revision - x.revision))
   return { ...a, revisions: all.slice(0, limit), next: all[limit]?.revision ?? next }
@@ -163,15 +159,7 @@ async function waitForChange(
 ): Promise<void> {
   const done = new AbortController()
   const options = { startRevision: revision + 1n, signal: AbortSignal.any([signal, done.signal]) }
-  // An abort changes no key in the range.
-  const results =
-    range.to === null
-      ? []
-      : readableSpans(session, {
-          from: RESULT_KEY_PREFIX + range.from,
-          to: RESULT_KEY_PREFIX + range.to,
-        })
-  const waits = [...readableSpans(session, range), ...results].map(async (span) => {
+  const waits = readableSpans(session, range).map(async (span) => {
     for await (const _ of await session.client.watch(toClientRange(span), options)) return
   })
   try {

@@ -1,9 +1,7 @@
 /** One revision: who made it, when and why, what it changed, and the ways to undo it. */
 import type { HistoryRevision } from '@quorate/client'
-import type { Rollout } from '@quorate/client/rpc'
-import { FlaskConical, History, type IconNode, Pencil, TimerOff, Undo2 } from 'lucide'
+import { History, type IconNode, Pencil, TimerOff, Undo2 } from 'lucide'
 import { useMemo } from 'preact/hooks'
-import { isResultKey } from '../../../../src/rollout/index.ts'
 import { formatKeyCount, formatMessage, type Raw, rawOf, toRaw } from '../keys/raw.ts'
 import { Icon } from '../parts/icon.tsx'
 import { Menu } from '../parts/menu.tsx'
@@ -12,7 +10,6 @@ import { hrefOf } from '../router.ts'
 import type { Session } from '../session.ts'
 import { ChangeList, kindOf } from './change-list.tsx'
 import type { RollbackTarget } from './rollback-dialog.tsx'
-import { Result } from './rollouts.tsx'
 import { commonScope, isEverything, mayRestore, type Scope, shortKey } from './scope.ts'
 
 const VERBS = { create: 'Created', update: 'Updated', delete: 'Deleted' }
@@ -36,20 +33,12 @@ interface RevisionProps {
 
 export function Revision(props: RevisionProps) {
   const { session, entry, keys, compactRevision, layout, onRollback } = props
-  const { revision, time, user, message, cause, truncated, rollouts = [] } = entry
+  const { revision, time, user, message, cause, truncated } = entry
   // Every update of the timeline reads the same changes again. Keep them, and so their diffs.
-  const { listed, changes } = useMemo(
-    () => splitChanges(entry),
-    [revision, compactRevision, entry.changes.length],
-  )
-  // A direct write that ends a rollout has its own message. The cluster's repeats the reason.
-  const rollout = rollouts.find(({ overridden }) => !overridden)
+  const changes = useMemo(() => entry.changes, [revision, compactRevision, entry.changes.length])
   const isCompact = layout === 'compact'
   // A rollback cannot bring back the keys of a lease.
-  const isUndoable =
-    changes.length > 0 &&
-    revision > compactRevision &&
-    (cause === 'request' || cause === 'rollback')
+  const isUndoable = revision > compactRevision && (cause === 'request' || cause === 'rollback')
   const undo = (keys: Scope) => onRollback({ keys, revision: revision - 1n, isUndo: true })
   const changed = changes.map(({ keyBytes }) => toRaw(keyBytes))
   const touched = commonScope(changed, keys)
@@ -60,8 +49,7 @@ export function Revision(props: RevisionProps) {
       icon: Undo2,
       onSelect: () => undo(touched),
     }
-  const restoreItem = changes.length > 0 &&
-    revision >= compactRevision &&
+  const restoreItem = revision >= compactRevision &&
     mayRestore(session, restored) && {
       title: `Restore ${nameOf(restored)} to this revision…`,
       icon: History,
@@ -80,18 +68,16 @@ export function Revision(props: RevisionProps) {
         <Icon of={Undo2} />
       </button>
     )
-  const summary = summarize({ ...entry, changes: listed }, 'key' in keys)
-  const hasSummary = message !== null && !rollout && (cause !== 'request' || changes.length > 1)
+  const summary = summarize(entry, 'key' in keys)
+  const hasSummary = message !== null && (cause !== 'request' || changes.length > 1)
   return (
     <article class="revision">
       <span class={`cause tone-${cause === 'rollback' ? 'warning' : 'neutral'}`}>
-        <Icon of={rollout ? FlaskConical : ICONS[cause]} />
+        <Icon of={ICONS[cause]} />
       </span>
       <header>
         <div>
-          <p class="subject">
-            {rollout ? titleOf(rollout) : message === null ? summary : formatMessage(message)}
-          </p>
+          <p class="subject">{message === null ? summary : formatMessage(message)}</p>
           <p class="byline">
             {user !== null && <bdi>{shortKey(rawOf(user))}</bdi>}
             {time !== null &&
@@ -116,15 +102,12 @@ export function Revision(props: RevisionProps) {
         )}
       </header>
       <ChangeList
-        changes={rollout && isCompact ? [] : listed}
-        first={FIRST_CHANGES[rollout ? 'page' : layout]}
+        changes={changes}
+        first={FIRST_CHANGES[layout]}
         compact={isCompact}
         hidesKeys={'key' in keys}
         actionFor={(key) => !isCompact && isUndoable && changes.length > 1 && undoKey(key)}
       />
-      {rollouts.map((result) => (
-        <Result key={toRaw(result.prefix)} result={result} compact={isCompact} />
-      ))}
       {truncated && !isCompact && (
         <p class="hint">
           This revision is too large to list in full. An undo may miss the keys that are not listed.
@@ -133,16 +116,6 @@ export function Revision(props: RevisionProps) {
       )}
     </article>
   )
-}
-
-/** Returns the changes to list, and those that can be undone. */
-function splitChanges({ changes: all, rollouts }: HistoryRevision) {
-  const changes = all.filter(({ keyBytes }) => !isResultKey(toRaw(keyBytes)))
-  return { listed: rollouts ? changes : all, changes }
-}
-
-function titleOf({ state, message }: Rollout): string {
-  return `Rollout ${state.toLowerCase()}${message && `: ${formatMessage(message)}`}`
 }
 
 function nameOf(keys: Scope): string {
@@ -154,7 +127,6 @@ function summarize(entry: HistoryRevision, isOneKey: boolean): string {
   if (cause === 'rollback') return `Rolled back to revision ${entry.restoredRevision}`
   if (cause === 'leaseExpired') return 'Lease expired'
   if (cause === 'leaseRevoked') return 'Lease revoked'
-  if (changes.length === 0 && !truncated) return 'Ended a rollout'
   const [kind, other] = new Set(changes.map(kindOf))
   const verb = kind === undefined || other !== undefined ? 'Changed' : VERBS[kind]
   if (isOneKey) return `${verb} this key`

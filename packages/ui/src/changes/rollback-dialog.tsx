@@ -1,8 +1,7 @@
 /** Previews a rollback, and makes only the changes that the preview listed. */
 import type { RollbackResult } from '@quorate/client'
 import { useEffect, useState } from 'preact/hooks'
-import { endsRollout } from '../config/trial.ts'
-import { rawOf, toRaw } from '../keys/raw.ts'
+import { rawOf } from '../keys/raw.ts'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { hasReason } from '../reason.ts'
@@ -28,13 +27,6 @@ export interface RollbackDialogProps extends RollbackTarget {
 interface Preview extends RollbackResult {
   /** The last revision that changed one of the keys. */
   readonly newest: bigint
-  readonly endsRollout: keyof typeof WARNINGS
-}
-
-const WARNINGS = {
-  yes: 'This ends the rollout that is in progress, even if the values stay the same.',
-  maybe: 'If a rollout is trying one of these keys, this ends it.',
-  no: null,
 }
 
 export function RollbackDialog({ session, keys, revision, isUndo, onClose }: RollbackDialogProps) {
@@ -49,10 +41,7 @@ export function RollbackDialog({ session, keys, revision, isUndo, onClose }: Rol
       const result = await client.rollback(range, revision, { dryRun: true })
       const options = { limit: 1, keysOnly: true, maxRevision: result.revision }
       const { revisions } = await client.history(range, options)
-      const changed = result.changes.map(({ keyBytes }) => toRaw(keyBytes))
-      // A rollback is how an incident ends, so it must not depend on this check.
-      const ends = await endsRollout(session, keys, changed).catch(() => 'maybe' as const)
-      setPreview({ ...result, newest: revisions[0]?.revision ?? 0n, endsRollout: ends })
+      setPreview({ ...result, newest: revisions[0]?.revision ?? 0n })
     } catch (thrown) {
       setError(explain(thrown))
     }
@@ -75,13 +64,11 @@ export function RollbackDialog({ session, keys, revision, isUndo, onClose }: Rol
     }
   }
   const hasChanges = preview !== null && preview.changes.length > 0
-  const warning = preview && WARNINGS[preview.endsRollout]
-  const isReady = hasChanges || warning !== null
   return (
     <ConfirmDialog
       title={isUndo ? `Undo revision ${undone}` : `Restore revision ${revision}`}
       action={isUndo ? 'Undo' : 'Restore'}
-      isReady={isReady}
+      isReady={hasChanges}
       onConfirm={restore}
       onClose={onClose}
     >
@@ -97,7 +84,6 @@ export function RollbackDialog({ session, keys, revision, isUndo, onClose }: Rol
             , up to revision {String(preview.newest)}.
           </p>
         )}
-        {warning && <p class="caution">{warning}</p>}
         {error !== null && <Failure>{error}</Failure>}
         {preview === null && error === null && <p class="hint">Loading the preview…</p>}
         {preview && <Skipped keys={preview.skipped.map(rawOf)} />}
@@ -116,7 +102,7 @@ export function RollbackDialog({ session, keys, revision, isUndo, onClose }: Rol
           </>
         )}
       </div>
-      {isReady && (
+      {hasChanges && (
         <label>
           Message (optional)
           <input value={message} onInput={(event) => setMessage(event.currentTarget.value)} />

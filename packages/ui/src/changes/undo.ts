@@ -1,9 +1,6 @@
 /** Undoes the user's own save, but never a later change. */
 import { op } from '@quorate/client'
-import { GetRollout } from '@quorate/client/rpc'
-import { mayInclude, trialOf } from '../config/trial.ts'
-import { folderOf, type Raw, toBytes } from '../keys/raw.ts'
-import { hasReason } from '../reason.ts'
+import { type Raw, toBytes } from '../keys/raw.ts'
 import type { Session } from '../session.ts'
 
 /** A key that a save has changed. */
@@ -18,7 +15,6 @@ export interface SavedKey {
 export class UndoConflict extends Error {}
 
 const CHANGED = 'Nothing was undone, because a value has changed again since this save.'
-const IN_ROLLOUT = 'Nothing was undone, because that could end a rollout that is in progress.'
 
 /** Restores all keys of the save at `revision`, or none. Returns the new revision. */
 export async function undoSave(
@@ -31,19 +27,7 @@ export async function undoSave(
     const { revisions } = await client.history(toBytes(key), { limit: 1, keysOnly: true })
     if (revisions.some((later) => later.revision > revision)) throw new UndoConflict(CHANGED)
   }
-  const checkRollout = async (prefix: Raw) => {
-    const response = await client.call(GetRollout, { prefix: toBytes(prefix) }).catch((error) => {
-      // The prefix is too long to have a rollout.
-      if (!hasReason(error, 'invalidRollout')) throw error
-    })
-    const trial = trialOf(response?.rollout)
-    if (saved.some(({ key }) => mayInclude(trial, key.slice(prefix.length))))
-      throw new UndoConflict(IN_ROLLOUT)
-  }
-  await Promise.all([
-    ...saved.filter(({ isDeleted }) => isDeleted).map(checkDeleted),
-    ...[...new Set(saved.map(({ key }) => folderOf(key)))].map(checkRollout),
-  ])
+  await Promise.all(saved.filter(({ isDeleted }) => isDeleted).map(checkDeleted))
   let transaction = client.txn()
   for (const { key, isDeleted } of saved)
     transaction = transaction.if(op.compare(toBytes(key), 'mod', '==', isDeleted ? 0n : revision))

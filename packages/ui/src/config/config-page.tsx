@@ -7,7 +7,6 @@ import { Card, EmptyState, PageHeader } from '../parts/layout.tsx'
 import { hrefOf } from '../router.ts'
 import { Form, type FormProps } from './form.tsx'
 import { formOf, usePrefixes } from './prefixes.tsx'
-import { useRollout } from './trial.ts'
 
 const RECENT_REVISIONS = 5
 
@@ -46,9 +45,6 @@ export function ConfigPage({ session, prefix: chosen, query }: FormProps) {
 }
 
 function Configuration({ session, prefix, query }: FormProps) {
-  const status = useRollout(session, prefix)
-  // An abort changes no key that the user can watch, so the timeline starts again after one.
-  const aborted = status.rollout?.state === 'ABORTED' && status.rollout.id
   const link = (
     <a class="button small" href={hrefOf({ page: 'changes', prefix })}>
       View all
@@ -56,15 +52,9 @@ function Configuration({ session, prefix, query }: FormProps) {
   )
   return (
     <div class="config">
-      <Form {...{ session, prefix, query, status }} />
+      <Form {...{ session, prefix, query }} />
       <Card title="Recent changes" actions={link}>
-        <Timeline
-          key={aborted}
-          session={session}
-          keys={{ prefix }}
-          limit={RECENT_REVISIONS}
-          compact
-        />
+        <Timeline session={session} keys={{ prefix }} limit={RECENT_REVISIONS} compact />
       </Card>
     </div>
   )

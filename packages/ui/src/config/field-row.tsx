@@ -2,14 +2,14 @@
 import { Braces, History, Trash2, Undo2 } from 'lucide'
 import type { ComponentChildren } from 'preact'
 import { useId, useRef, useState } from 'preact/hooks'
-import { formatMessage, type Raw, shortName } from '../keys/raw.ts'
+import { type Raw, shortName } from '../keys/raw.ts'
 import { Icon } from '../parts/icon.tsx'
 import { Badge } from '../parts/layout.tsx'
 import { Menu } from '../parts/menu.tsx'
 import { Preformatted } from '../parts/preformatted.tsx'
 import { navigate } from '../router.ts'
 import { Control, JsonControl, SetNull } from './controls.tsx'
-import { compact, type Edit, type Field, isUnchanged } from './fields.ts'
+import { compact, type Edit, type Field } from './fields.ts'
 import {
   capitalize,
   choicesOf,
@@ -19,7 +19,6 @@ import {
   kindOf,
   toInput,
 } from './json-text.ts'
-import { mayInclude, type Trial } from './trial.ts'
 
 const MAX_QUOTED_CHARS = 60
 
@@ -29,9 +28,6 @@ export interface FieldRowProps {
   readonly mayEdit: boolean
   /** Whether the field needs a key, because it has no default. Null if that is not known. */
   readonly isRequired: boolean | null
-  readonly trial: Trial | undefined
-  /** Why an app has rejected the stored value. Undefined does not mean that apps accept it. */
-  readonly rejection: string | undefined
   /** Null discards the edit. */
   readonly onEdit: (edit: Edit | null) => void
 }
@@ -63,7 +59,7 @@ function describeEffect({
 }
 
 export function FieldRow(props: FieldRowProps) {
-  const { field, prefix, mayEdit, isRequired, trial, rejection, onEdit } = props
+  const { field, prefix, mayEdit, isRequired, onEdit } = props
   const { name, title, kind, schema, stored, edit, text, fallback, issue } = field
   const notesId = useId()
   const [wantsJson, setWantsJson] = useState(false)
@@ -72,9 +68,8 @@ export function FieldRow(props: FieldRowProps) {
   // The JSON editor stays while the user types, even once the value fits the other controls.
   const typed = useRef<string | null>(null)
   const isJson = wantsJson || !fits || typed.current === (shown ?? '')
-  const endsTrial = mayInclude(trial, name)
   const set = (next: string | null) =>
-    onEdit({ base: stored, origin: stored.text ?? fallback, ...edit, text: next, endsTrial })
+    onEdit({ base: stored, origin: stored.text ?? fallback, ...edit, text: next })
   const isOptional =
     kind === 'declared' && (isRequired === false || fallback !== null || stored.text === null)
   const onChange = (next: string | null) => set(next ?? (isOptional ? null : ''))
@@ -121,7 +116,6 @@ export function FieldRow(props: FieldRowProps) {
       <div class="field-name">
         <h3>
           {title} {hasTitle && <code class="hint">{shortName(name)}</code>} <Status {...props} />
-          {trial?.values?.has(name) && <Badge tone="warning">In a rollout</Badge>}
         </h3>
         {kind === 'declared' && schema.description && <p class="hint">{schema.description}</p>}
       </div>
@@ -150,28 +144,16 @@ export function FieldRow(props: FieldRowProps) {
         )}
         <Menu label={`Actions for ${title}`} items={items} />
       </div>
-      {rejection !== undefined && (
-        <p class="field-rejection failure" role="alert">
-          <b>
-            An app has rejected{' '}
-            {stored.text === null ? 'this field without a stored value' : 'the stored value'}, and
-            does not use it.
-          </b>{' '}
-          <bdi>{formatMessage(rejection)}</bdi>
-        </p>
-      )}
       {edit && field.hasConflict && <Conflict {...props} edit={edit} />}
     </div>
   )
 }
 
-function Status({ field, isRequired, rejection }: FieldRowProps) {
+function Status({ field, isRequired }: FieldRowProps) {
   const { kind, stored, edit, text, fallback, issue } = field
-  if (edit && isUnchanged(field)) return <Badge tone="accent">Kept</Badge>
   if (edit && kind !== 'declared' && text === null) return <Badge tone="danger">Removed</Badge>
   if (edit && kind === 'record' && stored.text === null) return <Badge tone="good">New</Badge>
   if (edit) return <Badge tone="accent">Edited</Badge>
-  if (rejection !== undefined) return <Badge tone="danger">Rejected</Badge>
   if (issue) return kind === 'stray' ? null : <Badge tone="danger">Invalid</Badge>
   return text === null && fallback === null && isRequired && <Badge tone="warning">Required</Badge>
 }
@@ -184,7 +166,7 @@ interface NotesProps extends FieldRowProps {
 
 /** The error or the limits, the default, and the ways back. */
 function Notes(props: NotesProps) {
-  const { field, mayEdit, trial, id, set, children } = props
+  const { field, mayEdit, id, set, children } = props
   const { kind, schema, text, fallback, issue } = field
   const control = kindOf(schema)
   const hint = hintOf(schema)
@@ -222,25 +204,7 @@ function Notes(props: NotesProps) {
       {fallback !== null && text !== null && action('Reset', () => set(null), 'Reset to default')}
       {children}
       {kind === 'stray' && text !== null && action('Remove', () => set(null))}
-      {mayInclude(trial, field.name) && (
-        <p class="field-effect">
-          <TrialValue {...props} />{' '}
-          {!field.edit && action('Keep the stored value', () => set(text))}
-        </p>
-      )}
     </div>
-  )
-}
-
-function TrialValue({ field, trial }: FieldRowProps) {
-  const text = trial?.values?.get(field.name)
-  if (text === undefined) return <>This field may be in the rollout.</>
-  const reset = field.fallback === null ? 'no value' : 'the default'
-  return (
-    <>
-      Users in the trial get{' '}
-      <b>{text === null ? reset : formatMessage(describeValue(field, text))}</b>.
-    </>
   )
 }
 

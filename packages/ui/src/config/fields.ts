@@ -12,8 +12,6 @@ export interface Edit {
   readonly text: string | null
   /** The value that the user started from. Someone else may have written its strings. */
   readonly origin: string | null
-  /** The field was in a trial, so the edit has an effect even if it keeps the value. */
-  readonly endsTrial?: boolean
 }
 
 export type Edits = ReadonlyMap<Raw, Edit>

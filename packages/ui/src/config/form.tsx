@@ -1,8 +1,7 @@
 /** The form of one prefix. */
 import { isFieldName } from '@quorate/client/internal'
-import type { Rejection } from '@quorate/client/rpc'
 import { Lock } from 'lucide'
-import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useLayoutEffect, useState } from 'preact/hooks'
 import { covers, spanOfScope } from '../changes/scope.ts'
 import { useDraft } from '../keys/drafts.ts'
 import { type Raw, rawOf } from '../keys/raw.ts'
@@ -13,13 +12,11 @@ import { Card } from '../parts/layout.tsx'
 import { hrefOf } from '../router.ts'
 import type { Session } from '../session.ts'
 import { FieldRow } from './field-row.tsx'
-import { type Edit, type Edits, type Field, fieldOf, isUnchanged, modRevision } from './fields.ts'
+import { type Edit, type Edits, type Field, fieldOf, isUnchanged } from './fields.ts'
 import { initialOf, isLocked, objectOf } from './json-text.ts'
 import { Records } from './records.tsx'
 import { countChanges, obstacleOf, Review, type ReviewProps } from './review.tsx'
-import { RolloutCard } from './rollout.tsx'
-import { ABSENT, type Configuration, textOf, useConfiguration } from './stored.ts'
-import { type Trial, trialOf, type useRollout } from './trial.ts'
+import { type Configuration, textOf, useConfiguration } from './stored.ts'
 
 export interface FormProps {
   readonly session: Session
@@ -28,14 +25,8 @@ export interface FormProps {
   readonly query: string
 }
 
-type Status = ReturnType<typeof useRollout>
-
-export function Form({ session, prefix, query, status }: FormProps & { readonly status: Status }) {
+export function Form({ session, prefix, query }: FormProps) {
   const { config, failure, reload, onWritten } = useConfiguration(session, prefix)
-  const { rollout, rejections, error, refresh } = status
-  const trial = trialOf(rollout)
-  const top = useRef<HTMLDivElement>(null)
-  const [hasStarted, setStarted] = useState(false)
   const [draft, setDraft] = useDraft<Edits>(session, 'form', prefix)
   const edits: Edits = draft ?? new Map()
   /** With `expected`, it leaves an edit alone that the user has changed since. */
@@ -50,9 +41,7 @@ export function Form({ session, prefix, query, status }: FormProps & { readonly 
   const edited = config ? [...edits.keys()].map((name) => fieldOf(config, edits, name)) : []
   // The user has restored the value, or someone else has made the same change.
   useLayoutEffect(() => {
-    for (const field of edited)
-      if (isUnchanged(field) && (field.hasConflict || !field.edit?.endsTrial))
-        update(field.name, null)
+    for (const field of edited) if (isUnchanged(field)) update(field.name, null)
   })
   const onSaved = (saved: readonly Field[], revision: bigint) => {
     for (const { name, text, edit } of saved) {
@@ -60,39 +49,15 @@ export function Form({ session, prefix, query, status }: FormProps & { readonly 
       onWritten(name, revision, text === null ? null : { value })
       update(name, null, edit)
     }
-    refresh()
-  }
-  const onRolledOut = (fields: readonly Field[]) => {
-    for (const { name, edit } of fields) update(name, null, edit)
-    refresh()
-    setStarted(true)
-  }
-  // The card is above the form, which may be long.
-  useLayoutEffect(() => {
-    if (!hasStarted || !trial) return
-    top.current?.scrollIntoView()
-    setStarted(false)
-  })
-  const onFailed = () => {
-    reload()
-    refresh()
   }
   return (
-    <div ref={top} class="config-form">
-      {config && error !== null && (
-        <Failure>Rollouts and rejected values may be out of date. {error}</Failure>
-      )}
-      {rollout && (
-        <RolloutCard key={rollout.id} {...{ session, rollout, prefix, config, refresh }} />
-      )}
+    <div class="config-form">
       {failure && <Failure>{failure.message}</Failure>}
       {config === null && failure === null && <p class="loading">Loading…</p>}
-      {config && (
-        <Fields {...{ session, prefix, query, config, edits, update, trial, rejections }} />
-      )}
+      {config && <Fields {...{ session, prefix, query, config, edits, update }} />}
       <SaveBar
-        {...{ session, prefix, edited, trial, onSaved, onRolledOut, onFailed }}
-        onReview={refresh}
+        {...{ session, prefix, edited, onSaved }}
+        onFailed={reload}
         onDiscard={() => setDraft(null)}
       />
     </div>
@@ -102,24 +67,12 @@ export function Form({ session, prefix, query, status }: FormProps & { readonly 
 interface FieldsProps extends FormProps {
   readonly config: Configuration
   readonly edits: Edits
-  readonly trial: Trial | undefined
-  readonly rejections: readonly Rejection[]
   readonly update: (name: Raw, edit: Edit | null) => void
 }
 
 function Fields(props: FieldsProps) {
-  const { session, prefix, query, config, edits, trial, rejections, update } = props
+  const { session, prefix, query, config, edits, update } = props
   const { schema } = config
-  // A rejection is about one value, which may have been replaced since the last poll.
-  const rejected = new Map(
-    rejections
-      .filter(
-        ({ field, mod_revision }) =>
-          mod_revision === modRevision(config.values.get(rawOf(field)) ?? ABSENT),
-      )
-      .map(({ field, reason }) => [rawOf(field), reason]),
-  )
-  const pinned = new Set([...rejected.keys(), ...(trial?.values?.keys() ?? [])])
   const declared = [...schema.fields.keys()].filter(isFieldName).map(rawOf)
   const mayEdit = (name: Raw) =>
     mayWrite(session, prefix + name) && covers(session.readable, { key: prefix + name })
@@ -138,8 +91,6 @@ function Fields(props: FieldsProps) {
         mayEdit(name) && !isLocked(objectOf(schema.fields.get(textOf(name)) ?? schema.others))
       }
       isRequired={isRequired(name)}
-      trial={trial}
-      rejection={rejected.get(name)}
       onEdit={(edit) => update(name, edit)}
     />
   )
@@ -167,7 +118,7 @@ function Fields(props: FieldsProps) {
       {declared.length === 0 && schema.others === null && (
         <p class="empty">This schema has no fields that you may read.</p>
       )}
-      <Records {...{ config, edits, pinned, query, rowOf }} onAdd={isReadOnly ? null : add} />
+      <Records {...{ config, edits, query, rowOf }} onAdd={isReadOnly ? null : add} />
       {config.hasFolders && (
         <p class="hint">
           This prefix also has <a href={hrefOf({ page: 'keys', prefix })}>keys in subfolders</a>.
@@ -178,12 +129,11 @@ function Fields(props: FieldsProps) {
 }
 
 interface SaveBarProps extends Omit<ReviewProps, 'onClose'> {
-  readonly onReview: () => void
   readonly onDiscard: () => void
 }
 
 function SaveBar(props: SaveBarProps) {
-  const { edited, onReview, onDiscard } = props
+  const { edited, onDiscard } = props
   const [isReviewing, setReviewing] = useState(false)
   // A write whose response was lost still arrives through the watch, and leaves nothing to save.
   useLayoutEffect(() => setReviewing(false), [edited.length === 0])
@@ -204,10 +154,7 @@ function SaveBar(props: SaveBarProps) {
               type="button"
               class="primary"
               disabled={obstacle !== null}
-              onClick={() => {
-                onReview()
-                setReviewing(true)
-              }}
+              onClick={() => setReviewing(true)}
             >
               Review and save
             </button>

@@ -16,8 +16,6 @@ const PAGE_ROWS = 20
 export interface RecordsProps {
   readonly config: Configuration
   readonly edits: Edits
-  /** The names that stay in view, because they are in a trial or an app has rejected them. */
-  readonly pinned: ReadonlySet<Raw>
   /** The initial search. */
   readonly query: string
   readonly rowOf: (name: Raw) => ComponentChildren
@@ -28,7 +26,6 @@ export interface RecordsProps {
 export function Records({
   config: { schema, values },
   edits,
-  pinned,
   rowOf,
   onAdd,
   ...props
@@ -38,11 +35,10 @@ export function Records({
   const [newName, setNewName] = useState<string | null>(null)
   const declared = new Set([...schema.fields.keys()].map(rawOf))
   const exists = (name: Raw) => (values.get(name)?.text ?? null) !== null
-  const staysInView = (name: Raw) => edits.has(name) || pinned.has(name)
   // New records come first, then invalid ones.
   const rank = (name: Raw) => (!exists(name) ? 0 : values.get(name)?.issue ? 1 : 2)
-  const names = [...new Set([...values.keys(), ...edits.keys(), ...pinned])]
-    .filter((name) => !declared.has(name) && (exists(name) || staysInView(name)))
+  const names = [...new Set([...values.keys(), ...edits.keys()])]
+    .filter((name) => !declared.has(name) && (exists(name) || edits.has(name)))
     .sort()
     .sort((a, b) => rank(a) - rank(b))
   if (schema.others === null && names.length === 0) return null
@@ -79,7 +75,7 @@ export function Records({
   return (
     <Card {...heading} isFlush>
       {/* An edit stays in view, because it may need attention before it can be saved. */}
-      {names.filter((name) => page.has(name) || staysInView(name)).map(rowOf)}
+      {names.filter((name) => page.has(name) || edits.has(name)).map(rowOf)}
       {matches.length === 0 && <p class="empty">No entries {wanted ? 'match' : 'yet'}.</p>}
       {matches.length > limit && (
         <button type="button" class="small" onClick={() => setLimit(limit + PAGE_ROWS)}>

@@ -1,8 +1,6 @@
 /** Saves a form's edits. It does not use the DOM, so that tests can run it beside other writers. */
 import type { Client } from '@quorate/client'
 import { configTransaction } from '@quorate/client/internal'
-import { type Input, StartRollout, type StartRolloutRequest } from '@quorate/client/rpc'
-import { hasReason } from '../reason.ts'
 
 const CONFLICT =
   'Nothing was saved, because someone else has changed one of these values. Your edits are kept: go back to the form to choose.'
@@ -30,24 +28,4 @@ export async function saveFields(
   const { succeeded, revision } = await transaction.commit({ message })
   if (!succeeded) throw new Error(CONFLICT)
   return revision
-}
-
-/** Starts a rollout. Throws if someone else has changed one of the fields. */
-export async function rollOutFields(
-  client: Pick<Client, 'call'>,
-  prefix: Uint8Array,
-  fields: readonly FieldChange[],
-  options: Input<StartRolloutRequest>,
-): Promise<void> {
-  const changes = fields.map(({ name, text, revision }) => ({
-    field: name,
-    value: new TextEncoder().encode(text ?? ''),
-    mod_revision: revision,
-  }))
-  try {
-    await client.call(StartRollout, { ...options, prefix, changes, guarded: true })
-  } catch (error) {
-    if (hasReason(error, 'rolloutConflict')) throw new Error(CONFLICT)
-    throw error
-  }
 }

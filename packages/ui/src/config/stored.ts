@@ -3,7 +3,6 @@ import type { Entry } from '@quorate/client'
 import { isFieldName } from '@quorate/client/internal'
 import { GetSchema } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
-import { isResultKey } from '../../../../src/rollout/index.ts'
 import { PrefixSchema, SCHEMA_KEY_PREFIX, type ValueIssue } from '../../../../src/schema/index.ts'
 import { spanOfScope } from '../changes/scope.ts'
 import { prefixEnd, type Raw, toBytes, toRaw } from '../keys/raw.ts'
@@ -67,7 +66,7 @@ async function load(session: Session, prefix: Raw, signal: AbortSignal) {
         name = toRaw(entry.keyBytes).slice(prefix.length)
         bytes += entry.keyBytes.length + entry.value.length
         record(config, name, entry.revision, entry)
-        config.hasFolders ||= name.includes('/') && !isResultKey(prefix + name)
+        config.hasFolders ||= name.includes('/')
       }
       if (bytes > MAX_BYTES) throw new Error('This is too large for a form. Use the CLI.')
       if (!entries.more) break

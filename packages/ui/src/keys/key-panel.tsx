@@ -2,7 +2,6 @@
 import type { Entry } from '@quorate/client'
 import { History, KeyRound, Pencil, Trash2 } from 'lucide'
 import { useEffect, useMemo, useState } from 'preact/hooks'
-import { isResultKey } from '../../../../src/rollout/index.ts'
 import { Timeline } from '../changes/timeline.tsx'
 import { FormLink, formFor, usePrefixes } from '../config/prefixes.tsx'
 import { useExpiry } from '../leases/expiry.ts'
@@ -127,9 +126,7 @@ function CurrentValue({ session, raw, entry, mayEdit }: CurrentValueProps) {
   if (entry === null) return <NoKey title="This key does not exist." />
   const edit = (as: Format) =>
     setDraft({ base: entry, as, text: format(entry.value, as), message: '' })
-  return (
-    <ValueCard entry={entry} expiry={expiry} onEdit={mayEdit && !isResultKey(raw) ? edit : null} />
-  )
+  return <ValueCard entry={entry} expiry={expiry} onEdit={mayEdit ? edit : null} />
 }
 
 /** Shows the value that a key had at a revision. */

@@ -89,9 +89,9 @@ export function previewValue(value: Uint8Array, maxBytes: number): string {
 const MAX_MESSAGE_BYTES = 1024
 
 /** Returns one line of text, with invisible characters escaped. */
-export function formatMessage(message: string, maxBytes = MAX_MESSAGE_BYTES): string {
+export function formatMessage(message: string): string {
   const line = message.replace(/[\t\n\r]+/g, ' ')
-  return previewValue(new TextEncoder().encode(line), maxBytes)
+  return previewValue(new TextEncoder().encode(line), MAX_MESSAGE_BYTES)
 }
 
 export function hex(byte: number): string {

@@ -27,10 +27,6 @@ const ADVICE: Readonly<Partial<Record<Reason, string>>> = {
   invalidAuthManagement:
     'The root user and its root role cannot be removed while authentication is enabled.',
   learnerNotSupported: 'A learner serves only serializable reads. Promote it first.',
-  rolloutRunning: 'Another rollout is in progress here. Wait for it, abort it, or apply now.',
-  rolloutNotRunning: 'Nothing was changed, because this rollout had already ended.',
-  tooManyRollouts: 'Too many rollouts are in progress. Wait until one has ended, or apply now.',
-  reservedKey: 'This key is reserved for the results of rollouts.',
   tooManyPasswordChanges: 'You have changed your password too often. Try again later.',
   upgradeNotFinalized: 'This is not available until an administrator has finalized the upgrade.',
   tooManyRequests: 'The cluster is overloaded. Try again in a moment.',
@@ -45,7 +41,7 @@ export function describeError(error: unknown): string {
       ? ' The change may have been applied anyway, so check before you retry.'
       : ''
   if (advice !== undefined) return advice + unknown
-  if (hasReason(error, 'invalidValue', 'invalidSchema', 'invalidRollout'))
+  if (hasReason(error, 'invalidValue', 'invalidSchema'))
     return `Rejected: ${error.message.replace(/^quorate: /, '')}`
   if (error.code === 'UNAVAILABLE' || error.code === 'DEADLINE_EXCEEDED')
     return `The cluster is unavailable (${error.message}). Try again in a moment.${unknown}`

@@ -12,14 +12,11 @@ export interface ConfirmDialogProps {
   readonly isReady?: boolean
   readonly children: ComponentChildren
   readonly onConfirm: () => Promise<unknown>
-  /** A second way to confirm. Enter in an input never chooses it. */
-  readonly other?: Pick<ConfirmDialogProps, 'action' | 'isReady' | 'onConfirm'>
   readonly onClose: () => void
 }
 
 export function ConfirmDialog(props: ConfirmDialogProps) {
   const { title, action, isDangerous = false, isReady = true, children, onConfirm, onClose } = props
-  const { other } = props
   const dialog = useRef<HTMLDialogElement>(null)
   const id = useId()
   const [isBusy, setBusy] = useState(false)
@@ -30,12 +27,12 @@ export function ConfirmDialog(props: ConfirmDialogProps) {
     // Elements outside the dialog cannot take the focus until it is removed.
     return () => queueMicrotask(() => opener instanceof HTMLElement && opener.focus())
   }, [])
-  const submit = async (event: Event, confirm = onConfirm) => {
+  const submit = async (event: Event) => {
     event.preventDefault()
     setBusy(true)
     setError(null)
     try {
-      await confirm()
+      await onConfirm()
       // If the user has closed this dialog in the meantime, another one may be open.
       if (dialog.current !== null) onClose()
     } catch (thrown) {
@@ -54,15 +51,6 @@ export function ConfirmDialog(props: ConfirmDialogProps) {
           <button type="button" onClick={onClose}>
             Cancel
           </button>
-          {other && (
-            <button
-              type="button"
-              disabled={isBusy || other.isReady === false}
-              onClick={(event) => submit(event, other.onConfirm)}
-            >
-              {other.action}
-            </button>
-          )}
           <button
             type="submit"
             class={isDangerous ? 'danger' : 'primary'}

@@ -6,7 +6,7 @@ import { SCHEMA_KEY_PREFIX } from '../../../../src/schema/index.ts'
 import { bytes } from '../../../../test/harness/encoding.ts'
 import { exportSchema } from '../../../cli/src/config/export.ts'
 import { defineConfig, op } from '../../../client/src/index.ts'
-import { RoleGrantPermission, StartRollout } from '../../../client/src/rpc.ts'
+import { RoleGrantPermission } from '../../../client/src/rpc.ts'
 import { flagSchema } from '../../../openfeature/src/index.ts'
 import { addUser, deploy, ENVIRONMENT_LABEL } from './deployment.ts'
 import {
@@ -154,7 +154,7 @@ test('lists only the pages that a user needs', async () => {
   expect(await links(olga)).toEqual(['Configuration', 'Changes'])
 })
 
-test('undoes a save, but never a later change or a rollout', async () => {
+test('undoes a save, but never a later change', async () => {
   await publish('undo/', { properties })
   await q.put('undo/discount', '20')
   await q.put('undo/checkout', '"express"')
@@ -188,12 +188,6 @@ test('undoes a save, but never a later change or a rollout', async () => {
     await q.put('undo/checkout', '"classic"')
     await q.delete('undo/checkout')
   }, 'a value has changed')
-  await input(page, 'discount').fill('50')
-  const changes = [{ field: 'discount', value: bytes('60') }]
-  await expectRefusal(
-    () => q.call(StartRollout, { prefix: bytes('undo/'), changes }),
-    'that could end a rollout',
-  )
 })
 
 test('the Keys page does not change a field that has a form', async () => {

@@ -25,7 +25,7 @@ test('lets the cluster fall asleep, and does not wake it', async () => {
   const isAsleep = async () => (await readVitals()).every(({ isAwake }) => !isAwake)
   const page = await openPage(`${url}/ui`)
   await page.getByText('Launch dark mode').waitFor()
-  // A form polls for rollouts, with or without a schema.
+  // An open form must let the cluster sleep too, even if it has no schema.
   const form = await openPage(`${url}/ui#/config/flags/`)
   await form.getByText('This prefix has no valid schema.').waitFor()
   await expect.poll(isAsleep, { timeout: 90_000, interval: 500 }).toBe(true)

@@ -7,15 +7,7 @@ import type { Reason } from '../../../../src/errors/index.ts'
 import type { RpcName } from '../../../../src/etcd/generated/rpcs.ts'
 import type { AdminCall } from '../../../../src/worker/admin/authorize.ts'
 import { b64 } from '../../../harness/encoding.ts'
-import {
-  BINDINGS,
-  type Caller,
-  HTTP_CALLERS,
-  LEASE,
-  REPLICA_ID,
-  ROLLOUT_ID,
-  ROLLOUT_PREFIX,
-} from './matrix-world.ts'
+import { BINDINGS, type Caller, HTTP_CALLERS, LEASE, REPLICA_ID } from './matrix-world.ts'
 
 export interface Row {
   readonly allowed: readonly Caller[]
@@ -47,7 +39,6 @@ const USERS: readonly Caller[] = [...READERS, 'writer', 'noRole', 'neighbor', 'n
 const UNPREFIXED = USERS.filter((name) => name !== 'prefixedBinding' && name !== 'neighborBinding')
 
 const key = b64('a/k')
-const prefix = b64('a/')
 const folder = { key: b64('a/'), range_end: b64('a0') }
 /** One key more than `a/`. */
 const wider = { key: b64('a/'), range_end: b64('a0\0') }
@@ -94,22 +85,6 @@ export const RPC_ROWS: Readonly<Record<RpcName, readonly [Row, ...Row[]]>> = {
     read([...UNPREFIXED, 'prefixedBinding'], { prefix: b64('a/') }),
     read(UNPREFIXED, { prefix: '' }),
   ],
-  StartRollout: [
-    row(WRITERS, { prefix, changes: [{ field: 'k' }] }),
-    row(EDITORS, { prefix, changes: [{ field: 'k', mod_revision: 3 }], guarded: true }),
-    row(ROOTS, {
-      prefix,
-      changes: [{ field: 'k' }],
-      companion: { key: b64(`_quorate/pushes/${atob(prefix)}`) },
-    }),
-  ],
-  EndRollout: [
-    row(EDITORS, { prefix: ROLLOUT_PREFIX, id: ROLLOUT_ID }),
-    row(EDITORS, { prefix: ROLLOUT_PREFIX, id: ROLLOUT_ID, promote: true }),
-    row(READERS, { prefix, id: 1 }, { fails: 'rolloutNotRunning' }),
-  ],
-  GetRollout: [read(READERS, { prefix }), read(READERS, { prefix, serializable: true })],
-  ReportRollout: [row(WRITERS, { prefix }), row(ROOTS, { prefix: '' })],
   Watch: [read(READERS, { create_request: folder }), read(ROOTS, { create_request: wider })],
 
   LeaseGrant: [row(USERS, { TTL: 3600 }), row(USERS, { TTL: 3600, quorate_fixed: true })],

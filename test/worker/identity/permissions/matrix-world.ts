@@ -64,9 +64,6 @@ export type Caller = HttpCaller | keyof typeof BINDINGS
 
 /** The lease of the leader of the election `a/vote`. */
 export const LEASE = 1
-/** The running rollout's ID, which is the index of its log entry. */
-export const ROLLOUT_ID = 8
-export const ROLLOUT_PREFIX = b64('a/trial/')
 export const REPLICA_ID = String(firstReplicaId('oc'))
 const PASSWORD = 'password'
 const OWNER = `Basic ${b64(`root:${PASSWORD}`)}`
@@ -117,8 +114,6 @@ async function createWorld(hasPassword: boolean): Promise<World> {
     }
   const root = await logIn('', 'root')
   const call = (path: string, body: object) => d.ok(`/v3/${path}`, body, withToken(root))
-  while (d.cluster.m1.liveEngine.log.lastIndex() < ROLLOUT_ID - 1) await call('auth/enable', {})
-  await call('rollout/start', { prefix: ROLLOUT_PREFIX, changes: [{ field: 'k' }] })
   const credentials: Partial<Record<Caller, string>> = {
     root,
     owner: OWNER,
