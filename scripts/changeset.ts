@@ -7,14 +7,17 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 
+/** Downloaded on first use, because most clones never need it. */
+const CHANGESETS = '@changesets/cli@3.2.0'
+
 const [globs, withRoot] = ['"workspaces": [', '"workspaces": [\n    ".",']
 change('package.json', globs, withRoot)
-const { status } = spawnSync('changeset', process.argv.slice(2), { stdio: 'inherit' })
+const { status } = spawnSync('npx', ['--yes', CHANGESETS, ...process.argv.slice(2)], { stdio: 'inherit' })
 change('package.json', withRoot, globs)
 if (status === 0 && process.argv[2] === 'version') {
   const { version } = JSON.parse(readFileSync('package.json', 'utf8'))
   change('src/version.ts', /(?<=QUORATE_VERSION = ').*(?=')/, version)
-  for (const args of ['install --package-lock-only', 'run -s generate'])
+  for (const args of ['install --save --package-lock-only', 'run -s generate'])
     execFileSync('npm', args.split(' '), { stdio: 'inherit' })
 }
 process.exit(status ?? 1)

@@ -83,10 +83,11 @@ test('every package has an integrity hash and no registry URL', () => {
   ).toEqual([])
 })
 
-// npm 11 writes `libc` for the packages that it adds, and npm 10 removes it. If the field is
-// absent, neither version modifies the lock file.
-test('no package has a libc field', () => {
-  expect(installed.filter(([, { libc }]) => libc !== undefined).map(([path]) => path)).toEqual([])
+// Without this field, Linux installs the binaries for both glibc and musl.
+test('binaries for musl declare their C library', () => {
+  const forMusl = installed.filter(([path]) => /musl\b/.test(path))
+  const libraries = new Set(forMusl.flatMap(([, { libc }]) => libc))
+  expect([...libraries], 'restore package-lock.json, and update it with npm 11').toEqual(['musl'])
 })
 
 /** Checks major versions only. Supports the range forms `>=18`, `^20.9.0`, `20` and `*`. */

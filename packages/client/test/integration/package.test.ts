@@ -20,7 +20,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
-import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core'
 import { build } from 'esbuild'
 import { publint } from 'publint'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -112,16 +111,17 @@ test.each([...TARBALLS, PROVIDER])(
     const buffer = tarball.buffer.slice(tarball.byteOffset, tarball.byteOffset + tarball.length)
     const { messages } = await publint({ pack: { tarball: buffer }, strict: true })
     expect(messages).toEqual([])
-    const types = await checkPackage(createPackageFromTarballData(tarball), {
-      excludeEntrypoints: ['./etcd.proto'],
-    })
-    const { problems = [] } = types as { readonly problems?: readonly { readonly kind: string }[] }
     // The packages are ESM-only: node10 resolution finds nothing, and `require` needs a recent Node.
-    const isNode10 = (problem: object) =>
-      'resolutionKind' in problem && problem.resolutionKind === 'node10'
-    expect(
-      problems.filter((problem) => problem.kind !== 'CJSResolvesToESM' && !isNode10(problem)),
-    ).toEqual([])
+    const report = run(
+      'npx',
+      '--yes',
+      '@arethetypeswrong/cli@0.18.5',
+      name,
+      '--profile=node16',
+      '--ignore-rules=cjs-resolves-to-esm',
+      '--exclude-entrypoints=./etcd.proto',
+    )
+    expect(report).toContain('No problems found')
   },
 )
 
