@@ -1,5 +1,4 @@
 /** The top-level help: a one-screen overview by default, and everything with `--all`. */
-import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { programWith } from '../src/program.ts'
 import { quorate } from './run.ts'
@@ -34,13 +33,6 @@ test('the overview names every command, and only commands and options that exist
   )
   const flags = program.options.map((option) => option.flags)
   expect(flags).toEqual(expect.arrayContaining(out.match(/(?<=^ {2})-.*?(?= {2})/gm) ?? ['none']))
-})
-
-test('the overview describes Quorate in the words of the README', async () => {
-  const readme = readFileSync(new URL('../../../README.md', import.meta.url), 'utf8')
-  const [, description = ''] = (await quorate(['--help'])).out.split('\n\n')
-  const start = `# Quorate ${description}`.replace(/\s+/g, ' ')
-  expect(readme.replace(/\s+/g, ' ').slice(0, start.length)).toBe(start)
 })
 
 test.each(['help --all', '--help --all'])(

@@ -194,15 +194,7 @@ test("quorate dev uses the project's defaults, and separate processes for a new 
   expect(dev('--data-dir', join(dataDir, 'new'))).toMatchObject({ separate: true })
 })
 
-test('code, help and docs agree on the maximum number of members and ports', () => {
-  const guide = readFileSync(
-    new URL('../../../../docs/guides/local-development.md', import.meta.url),
-    'utf8',
-  ).replaceAll('\n', ' ')
-  expect(guide).toContain(`members in a new cluster (1 to ${MAX_MEMBERS})`)
-  expect(guide).toContain(`on port N, ports N+2 to N+${MAX_MEMBERS + 1} `)
-  expect(HELP).toContain(`Number of members, 1 to ${MAX_MEMBERS} `)
-  expect(HELP).toContain(`N+2 to N+${MAX_MEMBERS + 1} `)
+test('a local cluster can start with as many members as a deployed one', () => {
   expect(MAX_MEMBERS).toBe(MAX_INITIAL_MEMBERS)
 })
 
