@@ -21,6 +21,18 @@ const PEER_READERS_MS = 2.5 * KEEP_WARM_INTERVAL_MS
 /** What members tell each other in every batch and its response. */
 type WarmFields = Pick<quorate.member.IPeerBatch, 'warmMs' | 'hasReaders'>
 
+/**
+ * What a member does to keep the cluster warm for store calls.
+ *
+ * - `awake`: nothing. Timers keep it in memory, and Raft's messages report its calls.
+ * - `sleeping leader`: sets the alarm, and pings the other members.
+ * - `sleeping follower`: pings the leader to report its calls.
+ */
+type Role = 'awake' | 'sleeping leader' | 'sleeping follower'
+
+/** `requested` lasts from the call that needs the alarm until the later turn that sets it. */
+type AlarmState = 'off' | 'requested' | 'set'
+
 /** The parts of the member that keeping warm depends on. */
 export interface KeepWarmHost {
   readonly identity: { readonly id: MemberId; readonly clusterName: string }
@@ -52,7 +64,7 @@ export class KeepWarm {
   #noticeAt = Number.NEGATIVE_INFINITY
   /** When each peer last reported that it keeps itself warm for its readers. */
   readonly #peerReadersAt = new Map<MemberId, number>()
-  #isRunning = false
+  #alarm: AlarmState = 'off'
 
   constructor(host: KeepWarmHost, clock: Clock, clusters: WarmClusters) {
     this.#host = host
@@ -69,14 +81,14 @@ export class KeepWarm {
     const now = this.#clock.now()
     const fields: WarmFields = {}
     if (now < this.#ownStoreUntil) fields.warmMs = Math.min(this.#ownStoreUntil - now, KEEP_WARM_MS)
-    if (this.#isRunning && now < this.#readersUntil) fields.hasReaders = true
+    if (this.#alarm !== 'off' && now < this.#readersUntil) fields.hasReaders = true
     return fields
   }
 
   /** Called for each refresh that a reader was permitted to make, unless it is a hedge. */
   onRefresh(): void {
     this.#readersUntil = this.#clock.now() + KEEP_WARM_MS
-    this.#start()
+    this.#requestAlarm()
   }
 
   /** Failed calls do not count. A counter at its bound is a normal result, like a false compare. */
@@ -84,13 +96,12 @@ export class KeepWarm {
     if (this.#selected === undefined || (code && reason !== 'counterOutOfBounds')) return
     const now = this.#clock.now()
     if (now + KEEP_WARM_MS < this.#ownStoreUntil + RESOLUTION_MS || !isStoreUse(call)) return
-    const { asleep, likelyLeader, freshness } = this.#host
     this.#ownStoreUntil = now + KEEP_WARM_MS
     this.#extend(this.#ownStoreUntil)
-    if (asleep && now - this.#noticeAt < KEEP_WARM_NOTICE_MS) return
+    const role = this.#role
+    if (role !== 'awake' && now - this.#noticeAt < KEEP_WARM_NOTICE_MS) return
     this.#noticeAt = now
-    // A sleeping member sends no heartbeats or responses that would carry the news.
-    if (asleep && !this.#isLeader) freshness.ping(likelyLeader)
+    if (role === 'sleeping follower') this.#host.freshness.ping(this.#host.likelyLeader)
   }
 
   /** Handles a peer's `fields`. */
@@ -102,27 +113,36 @@ export class KeepWarm {
 
   /** Until now, timers have kept the members in memory, so store calls needed no alarm. */
   onSleep(): void {
-    if (!this.#isRunning) this.#schedule(true)
+    if (this.#alarm === 'off') this.#setAlarm(this.#sleepingRole)
   }
 
   #extend(until: number): void {
     this.#storeUntil = Math.max(this.#storeUntil, until)
-    if (this.#host.asleep && this.#isLeader) this.#start()
+    if (this.#role === 'sleeping leader') this.#requestAlarm()
   }
 
   #onAlarm(now: number): void {
-    const { asleep, conf, identity, freshness } = this.#host
+    const { conf, identity, freshness } = this.#host
+    const role = this.#role
     const isChecking = now < this.#readersUntil + KEEP_WARM_INTERVAL_MS && freshness.extend()
-    this.#schedule()
-    if (!asleep || !this.#isLeader || now >= this.#storeUntil) return
+    this.#setAlarm(role)
+    if (role !== 'sleeping leader' || now >= this.#storeUntil) return
+    // A freshness check already contacts the voters.
     const voters = isChecking ? [] : conf.voters.filter((id) => id !== identity.id)
     const replicas = this.#selected === 'voters and replicas' ? conf.learners : []
-    for (const id of [...voters, ...replicas])
-      if (now >= (this.#peerReadersAt.get(id) ?? 0) + PEER_READERS_MS) freshness.ping(id)
+    for (const id of [...voters, ...replicas]) {
+      const keepsItselfWarm = now < (this.#peerReadersAt.get(id) ?? 0) + PEER_READERS_MS
+      if (!keepsItselfWarm) freshness.ping(id)
+    }
   }
 
-  get #isLeader(): boolean {
-    return this.#host.likelyLeader === this.#host.identity.id
+  get #role(): Role {
+    return this.#host.asleep ? this.#sleepingRole : 'awake'
+  }
+
+  get #sleepingRole(): Role {
+    const { likelyLeader, identity } = this.#host
+    return likelyLeader === identity.id ? 'sleeping leader' : 'sleeping follower'
   }
 
   get #isSelected(): boolean {
@@ -130,18 +150,20 @@ export class KeepWarm {
     return this.#host.isLearner ? members === 'voters and replicas' : members !== undefined
   }
 
-  #start(): void {
-    if (this.#isRunning || !this.#isSelected) return
-    this.#isRunning = true
+  #requestAlarm(): void {
+    if (this.#alarm !== 'off' || !this.#isSelected) return
+    this.#alarm = 'requested'
     // Setting the alarm is a write, which would delay this turn's response, or fail it if the
     // account may write no more rows.
-    this.#clock.setTimer(0, () => this.#host.turn(() => this.#schedule()))
+    this.#clock.setTimer(0, () => this.#host.turn(() => this.#setAlarm(this.#role)))
   }
 
-  #schedule(isAsleep = this.#host.asleep): void {
+  /** Sets the next alarm, unless the member no longer needs to be warm by then. */
+  #setAlarm(role: Role): void {
     const next = this.#clock.now() + KEEP_WARM_INTERVAL_MS
-    const until = Math.max(this.#readersUntil, isAsleep && this.#isLeader ? this.#storeUntil : 0)
-    this.#isRunning = this.#isSelected && next <= until && !this.#host.quota.isFull
-    if (this.#isRunning) this.#host.deadlines.set('keepWarm', next)
+    const until = Math.max(this.#readersUntil, role === 'sleeping leader' ? this.#storeUntil : 0)
+    const isNeeded = this.#isSelected && next <= until && !this.#host.quota.isFull
+    this.#alarm = isNeeded ? 'set' : 'off'
+    if (isNeeded) this.#host.deadlines.set('keepWarm', next)
   }
 }
