@@ -241,7 +241,7 @@ export class Nemesis<C extends ClusterUnderTest> {
   readonly #running = new Set<Promise<void>>()
 
   constructor(cluster: C, kinds: readonly FaultKind<C>[], seed: string) {
-    this.#kinds = kinds
+    this.#kinds = new Prng(BigInt(seed), 'kinds').shuffle(kinds)
     this.#cluster = cluster
     this.#seed = seed
   }
@@ -252,7 +252,8 @@ export class Nemesis<C extends ClusterUnderTest> {
     const prng = new Prng(BigInt(this.#seed), `fault ${n}`)
     await sleep(prng.exponential(MEAN_INTERVAL_MS))
     const weighted = this.#kinds.flatMap((kind) => Array.from({ length: kind.weight }, () => kind))
-    const kind = prng.pick(weighted)
+    // A run starts with one fault of each kind, so that a short run misses none.
+    const kind = this.#kinds[n] ?? prng.pick(weighted)
     const { hasShim, name } = this.#cluster.program
     if ((kind.needsShim && !hasShim) || (kind.isQuorateOnly && name === 'etcd')) return
     const count = kind.targets === 'all' ? members.length : kind.targets
