@@ -18,6 +18,12 @@ vi.mock('node:timers/promises', async (importOriginal) => {
   }
 })
 
+// So does the client's backoff between retries.
+vi.mock('../../client/src/base/time.ts', async (importOriginal) => {
+  const { setTimeout } = await import('node:timers/promises')
+  return { ...(await importOriginal<object>()), sleep: (ms: number) => setTimeout(ms) }
+})
+
 describe('the history check', () => {
   const value = (version: number) => (version === 0 ? '' : `v${version}`)
   const get = (start: number, end: number, seenVersion: number): Call => {
@@ -85,7 +91,6 @@ test('errors fail every check, cannot forge output, and do not prevent the clean
 })
 
 test('empty responses pass no check', async () => {
-  // The watch is rejected. After an empty response, the client would retry until its timeout.
   const { out } = await run('--json', (_, path) =>
     /v3\/(?!watch)|members/.test(path) ? [200, {}] : undefined,
   )
