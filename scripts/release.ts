@@ -35,8 +35,10 @@ function check(): void {
   if (globSync('.changeset/*.md').length > 0)
     throw new Error('there are unapplied changesets. Run "npm run changeset -- version"')
   const [release] = recordedReleases()
-  const isCurrent = git('diff', '--name-only', release.commit, '--', ...RECORDED_PATHS) === ''
-  if (release.version !== version || !isCurrent)
+  const isCurrent =
+    release?.version === version &&
+    git('diff', '--name-only', release.commit, '--', ...RECORDED_PATHS) === ''
+  if (!isCurrent)
     throw new Error(`this code is not recorded as ${version}. Run "npm run release:record"`)
 }
 

@@ -98,7 +98,7 @@ export const FIELDS: Readonly<Record<string, string>> = {
     'Wait until the compacted revisions have been removed from storage.',
   'LeaseGrantRequest.TTL': 'The time to live in seconds. Each keepalive resets it.',
   'LeaseGrantRequest.quorate_fixed':
-    'If true, the lease ends `TTL` seconds after its grant, and a keepalive only returns the time left. Ignored before cluster format 7.',
+    'If true, the lease ends `TTL` seconds after its grant, and a keepalive only returns the time left.',
   'LeaseGrantRequest.ID': 'The lease ID. If 0, the cluster chooses one.',
   'WatchCreateRequest.start_revision':
     'The revision to start watching from, inclusive. If 0, the watch starts with the next change.',

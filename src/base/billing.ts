@@ -16,14 +16,6 @@ export const MESSAGES_PER_REQUEST = 20
 /** Prices in dollars per million units, for usage beyond what the paid plan includes. */
 export const PRICES = { requests: 0.15, gbSeconds: 12.5, rowsRead: 0.001, rowsWritten: 1 } as const
 
-/** The daily limits of the free plan. */
-export const FREE_PLAN: Usage = {
-  requests: 100_000,
-  rowsWritten: 100_000,
-  rowsRead: 5_000_000,
-  awakeSeconds: 13_000 / GB,
-}
-
 export function costInDollars({ requests, awakeSeconds, rowsRead, rowsWritten }: Usage): number {
   return (
     (requests * PRICES.requests +

@@ -195,6 +195,10 @@ export const FIXED = {
   ],
   // Internal to API keys. The edge reports an invalid key once a majority of the voters agree.
   apiKeyNotInLog: [Code.Unavailable, 'quorate: this member has not received the API key'],
+  obsoleteData: [
+    Code.FailedPrecondition,
+    'quorate: the data was written by Quorate 0.4.0 or earlier, which this version cannot read. It is unchanged. To start again, deploy a new Worker with "quorate deploy --name <new name>", and point your apps at it. Under "wrangler dev", pass a new directory to --persist-to',
+  ],
   upgradeNotFinalized: [
     Code.FailedPrecondition,
     'quorate: this feature needs a newer cluster format, which would prevent a rollback: run "quorate upgrade finalize" first',

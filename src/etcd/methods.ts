@@ -119,8 +119,6 @@ const METHODS = {
   [Method.RANGE]: row('keys', 'read', rangeLane, null, 'safeMode', 'anyMember'),
   // A read-only transaction is served locally. Any other transaction is a write.
   [Method.TXN]: row('keys', 'entry', 'quorum', null, 'safeMode'),
-  // The dispatcher turns it into TXN.
-  [Method.INCREMENT_TXN]: row(null, null, 'quorum', null),
   [Method.HISTORY]: row('keys', 'read', 'ranges', null),
   // A dry run is served locally, with the same permission check.
   [Method.ROLLBACK]: row('keys', 'entry', 'ranges', null),

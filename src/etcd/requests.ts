@@ -237,8 +237,7 @@ function readRequestOp(r: WireReader, end: number, depth: number): RequestOp {
     else if (tag === ((110 << 3) | BYTES)) increment = r.bytes()
     else r.skip(tag & 7)
   }
-  // Older releases skip the increment, and accept the operation if it also has one of etcd's. That
-  // one must win in any order, or members would apply the same entry differently.
+  // etcd skips the increment, so if the operation also has one of etcd's, that one wins.
   if (increment === null || op.kind !== 'empty') return op
   const request = decode('IncrementRequest', increment)
   return { kind: 'increment', ...request, by: request.by ?? 1n, ttl: clamp(request.ttl) }

@@ -2,7 +2,6 @@
 
 import { Errors } from '../errors/index.ts'
 import { MAX_BODY_BYTES } from '../limits.ts'
-import type { TxnRequest } from '../mvcc/model/types.ts'
 import { bounds, checkRequest, isReadOnly } from '../mvcc/model/validate.ts'
 import { decodeCachedCopy } from './cache.ts'
 import { decodeDeleteRange, decodePut, decodeRange, decodeTxn } from './convert.ts'
@@ -21,12 +20,11 @@ export function checkProposalSize(message: Uint8Array): void {
   if (message.length + ENVELOPE_BYTES > bounds.requestBytes) throw Errors.requestTooLarge()
 }
 
-/** Throws etcd's error for an invalid transaction, and returns a valid one decoded. */
-export function checkTxn(message: Uint8Array): TxnRequest {
+/** Throws etcd's error for an invalid transaction. */
+export function checkTxn(message: Uint8Array): void {
   const txn = decodeTxn(message)
   checkRequest(txn)
   if (!isReadOnly(txn)) checkProposalSize(message)
-  return txn
 }
 
 /** Throws etcd's error for an invalid put. */

@@ -30,5 +30,4 @@ export {
   removeLease,
   setDue,
   stageLease,
-  unfixLeases,
 } from './table.ts'

@@ -288,10 +288,3 @@ export function countOverdueKeys(sql: Sql, now: number): number {
   const query = 'SELECT count(*) FROM lease CROSS JOIN lease_key ON lease = id WHERE due <= +?'
   return Number(firstRow(sql.query(query, storedDue(now, true)))?.[0])
 }
-
-/** Turns all fixed leases into ordinary ones that start at `now`. Returns their number. */
-export function unfixLeases(sql: Sql, now: number): number {
-  const count = firstRow(sql.query('SELECT count(*) FROM lease WHERE due < +?', FIXED_END))?.[0]
-  sql.run('UPDATE lease SET due = ? + ttl * 1000 WHERE due < +?', Math.ceil(now), FIXED_END)
-  return Number(count)
-}

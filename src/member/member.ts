@@ -10,7 +10,7 @@
 import { EMPTY } from '../base/bytes.ts'
 import { invariant } from '../base/invariant.ts'
 import { Errors, type EtcdError, UNINITIALIZED } from '../errors/index.ts'
-import { StoreFormatError } from '../mvcc/index.ts'
+import { hasObsoleteTables } from '../mvcc/index.ts'
 import type {
   Account,
   ClientSocket,
@@ -48,13 +48,14 @@ import {
   membersVersionOf,
   rejectionOf,
   unavailableError,
+  unsupportedState,
   watchRejectionOf,
 } from './state.ts'
 import {
   isUninitialized,
   loadRemovedMember,
   NewerDataError,
-  OlderDataError,
+  ObsoleteDataError,
 } from './storage/member-table.ts'
 import { decodePeerBatch, PeerResponse, WIRE_VERSION } from './storage/peer-codec.ts'
 import type { RemovalReason } from './storage/removal.ts'
@@ -75,11 +76,19 @@ const INITIAL_STATE: MemberState = { kind: 'uninitialized' }
  */
 const RETIRED_ALARM_MS = 60_000
 
+/** Returns what the object's storage holds. @throws ObsoleteDataError, NewerDataError */
+function loadStored(sql: Ports['sql']): 'nothing' | 'member' | quorate.member.IRemovedMember {
+  if (!isUninitialized(sql)) return loadRemovedMember(sql) ?? 'member'
+  // An unfinished restore leaves a store, but no member.
+  if (hasObsoleteTables(sql)) throw new ObsoleteDataError()
+  return 'nothing'
+}
+
 function onAlarm(state: MemberState, { alarm, clock }: Ports, bootstrap: Bootstrap): void {
   if (state.kind === 'active') state.engine.alarm()
   else if (state.kind === 'removed') state.removed.alarm()
   else if (state.kind === 'retired') alarm.set(clock.now() + RETIRED_ALARM_MS)
-  else bootstrap.alarm()
+  else if (state.kind === 'uninitialized') bootstrap.alarm()
 }
 
 /** One incarnation of a member. Tracks its lifecycle state and runs each event as a turn. */
@@ -123,16 +132,11 @@ export class Member {
 
   #openStored(): void {
     try {
-      if (!isUninitialized(this.#ports.sql)) {
-        const row = loadRemovedMember(this.#ports.sql)
-        if (row === null) this.#openEngine()
-        else this.#becomeRemoved(row)
-      }
+      const stored = loadStored(this.#ports.sql)
+      if (stored === 'member') this.#openEngine()
+      else if (stored !== 'nothing') this.#becomeRemoved(stored)
     } catch (e) {
-      const isUnsupported =
-        e instanceof NewerDataError || e instanceof OlderDataError || e instanceof StoreFormatError
-      if (!isUnsupported) throw e
-      this.#retire(e.message)
+      this.#retire(e)
       return
     }
     const { engine } = this
@@ -219,7 +223,7 @@ export class Member {
 
   #onTransactionDone(): void {
     const newer = this.engine?.format.unsupportedFormat ?? null
-    if (newer !== null) this.#retire(new NewerDataError(newer, this.#maxFormat).message)
+    if (newer !== null) this.#retire(new NewerDataError(newer, this.#maxFormat))
   }
 
   #onFlushed(): void {
@@ -283,15 +287,16 @@ export class Member {
     this.#ports.host.abort(reason)
   }
 
-  /**
-   * Stops the member because it needs other code. It rejects all further requests with `reason`.
-   */
-  #retire(reason: string): void {
-    this.#ports.host.log('error', 'member needs upgrade', { object: this.#config.object, reason })
+  /** Stops the member because this version cannot read its data. Rethrows any other `cause`. */
+  #retire(cause: unknown): void {
+    const state = unsupportedState(cause)
+    const error = unavailableError(state)
+    const event = state.kind === 'obsolete' ? 'obsolete data' : 'member needs upgrade'
+    this.#ports.host.log('error', event, { object: this.#config.object, reason: error.message })
     this.engine?.stop('retired')
-    this.#state = { kind: 'retired', reason }
-    closeAllWithError(this.#ports.sockets, unavailableError(this.#state))
-    this.#openCalls.failAll(unavailableError(this.#state))
+    this.#state = state
+    closeAllWithError(this.#ports.sockets, error)
+    this.#openCalls.failAll(error)
   }
 
   // ---- external events ----
@@ -325,7 +330,8 @@ export class Member {
     const state = this.#state
     const { method } = call
     const body = call.body ?? EMPTY
-    if (method === Method.REPLACE) replyOnError(reply, () => this.#replaceStep(body, reply))
+    if (state.kind === 'obsolete') reply(errorResponse(unavailableError(state)))
+    else if (method === Method.REPLACE) replyOnError(reply, () => this.#replaceStep(body, reply))
     else if (state.kind === 'retired') reply(errorResponse(unavailableError(this.#state)))
     else if (state.kind === 'removed') reply(state.removed.call(call))
     else if (method === Method.CREATE) this.#bootstrap.create(body, reply)

@@ -33,6 +33,7 @@ function respondWith(fields: PeerResponse): () => Uint8Array {
 export function handlePeerRequest(host: PeerRequestHost, batch: PeerBatch): () => Uint8Array {
   const { state, bootstrap, maxFormat } = host
   if (state.kind === 'retired') return respondWith({ rejection: state.reason })
+  if (state.kind === 'obsolete') return respondWith({ rejection: 'has obsolete data' })
   if (batch.uninitialized)
     return respondWith({ uninitialized: state.kind !== 'active' && !bootstrap.creating, maxFormat })
   if (state.kind === 'active' && state.ending?.kind === 'removed')

@@ -1,9 +1,11 @@
 import { membersVersion } from '../cluster/membership.ts'
 import { Code, Errors, EtcdError } from '../errors/index.ts'
+import { StoreFormatError } from '../mvcc/index.ts'
 import type { CallDispatcher } from './api/dispatch.ts'
 import type { RemovedMember } from './bootstrap/removed-member.ts'
 import type { Engine } from './engine/engine.ts'
 import type { EngineOptions } from './engine/options.ts'
+import { NewerDataError, ObsoleteDataError } from './storage/member-table.ts'
 import type { RemovalReason } from './storage/removal.ts'
 import type { CallResponse } from './turn/reply.ts'
 
@@ -19,6 +21,8 @@ export type MemberState =
    * support. It rejects all requests with `reason`.
    */
   | { readonly kind: 'retired'; readonly reason: string }
+  /** The object has data from Quorate 0.4.0 or earlier. It never writes or sets an alarm. */
+  | { readonly kind: 'obsolete' }
 
 /** An active member of a cluster. */
 export interface ActiveState {
@@ -43,8 +47,17 @@ export interface MemberConfig extends Partial<EngineOptions> {
   readonly object: string
 }
 
-/** Returns the error of an uninitialized or retired member. */
+/** Returns the state after an error about an unsupported format. Rethrows any other error. */
+export function unsupportedState(error: unknown): MemberState {
+  if (error instanceof ObsoleteDataError) return { kind: 'obsolete' }
+  if (error instanceof NewerDataError || error instanceof StoreFormatError)
+    return { kind: 'retired', reason: error.message }
+  throw error
+}
+
+/** Returns the error of an uninitialized, retired or obsolete member. */
 export function unavailableError(state: MemberState): EtcdError {
+  if (state.kind === 'obsolete') return Errors.obsoleteData()
   const hint = 'it does not belong to a cluster yet. Create one with POST /clusters/<name>'
   return state.kind === 'retired'
     ? new EtcdError(Code.Unavailable, state.reason)

@@ -36,7 +36,7 @@ export {
   RecordWriter,
   TOMBSTONE_KEY_BYTES,
 } from './tables/record.ts'
-export { dropTables, StoreFormatError } from './tables/schema.ts'
+export { dropTables, hasObsoleteTables, StoreFormatError } from './tables/schema.ts'
 export { WatchHub } from './watch/watch-hub.ts'
 export {
   WatchEvent,

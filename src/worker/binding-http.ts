@@ -56,11 +56,9 @@ function callHeaders(all: Headers): RequestHeaders {
 }
 
 /** Returns the path to route. Throws an EtcdError if a binding may not use it. */
-function apiPath({ url, headers }: Request): string {
+function apiPath({ url }: Request): string {
   const path = decodePath(splitURL(url).path)
   if (path.startsWith('/v3/') || path === '/version') return path
-  // Clients up to 0.3.0 open their session at this URL.
-  if (url === 'http://quorate/session' && headers.has('upgrade')) return '/v3/session'
   throw new EtcdError(
     Code.PermissionDenied,
     'quorate: a binding serves only /v3/ and /version. Its props select the cluster',

@@ -3,7 +3,7 @@ import { Client } from '../../packages/grpc/test/client.ts'
 import { requestFromJSON } from '../../src/proto/json/protojson.ts'
 import { b64 } from './encoding.ts'
 
-/** The error of etcd and of 0.3.0 for an operation that they do not know. */
+/** etcd's error for an operation that it does not know. */
 export const UNKNOWN_OPERATION = { code: 3, message: 'etcdserver: key not found' }
 /** The range that the transactions write to. */
 export const COUNTED_RANGE = { key: b64('counted/'), range_end: b64('counted0') }

@@ -1,16 +1,12 @@
-import { expect, it } from 'vitest'
+import { afterEach, expect, it, vi } from 'vitest'
 import type { RangeRequest } from '../../src/mvcc/index.ts'
 import { SortOrder } from '../../src/mvcc/model/types.ts'
 import { findLiveIndex } from '../../src/mvcc/tables/live-index.ts'
+import { LiveKeys } from '../../src/mvcc/tables/live-keys.ts'
 import { compaction, del, put, range, txn } from './requests.ts'
 import { finish, NOW, TestDb } from './test-db.ts'
 
-function withoutIndex(): TestDb {
-  const db = new TestDb()
-  db.sql.run(`DROP INDEX ${findLiveIndex(db.sql)}`)
-  db.crash()
-  return db
-}
+afterEach(() => vi.restoreAllMocks())
 
 const key = (n: number): string => `k${1000 + n}`
 const READS: Partial<RangeRequest>[] = [
@@ -22,7 +18,9 @@ const READS: Partial<RangeRequest>[] = [
 it('reads at any distance give the same results with and without the index', {
   tags: 'slow',
 }, () => {
-  const [actual, expected] = [new TestDb(), withoutIndex()].map((db) => {
+  const [actual, expected] = [true, false].map((usesIndex) => {
+    if (!usesIndex) vi.spyOn(LiveKeys.prototype, 'sourceAt').mockReturnValue('all')
+    const db = new TestDb()
     const results: unknown[] = []
     const readBack = (oldest: number): void => {
       for (let revision: number = db.store.revision; revision >= oldest; revision--)
@@ -47,8 +45,8 @@ it('reads at any distance give the same results with and without the index', {
   expect(actual).toBe(expected)
 })
 
-it('every full snapshot has the index, also in tables that had none', () => {
-  const [sender, { store }] = [new TestDb(), withoutIndex()]
+it('every full snapshot has the index', () => {
+  const [sender, { store, sql }] = [new TestDb(), new TestDb()]
   for (const count of [1, 2, 3]) {
     sender.apply(put(key(count), 'v'))
     const snapshot = sender.store.beginExport(null, NOW)
@@ -56,7 +54,7 @@ it('every full snapshot has the index, also in tables that had none', () => {
     while (store.importing !== null)
       if (store.importSlice(100))
         store.importChunk(snapshot.chunk(store.importing.cursor, 100, 10_000).data)
-    expect(store.live.hasIndex).toBe(true)
+    expect(findLiveIndex(sql)).toBe(count === 2 ? 'key_live_a' : 'key_live_b')
     expect(finish(store.read(range('k', 'l'))).kvs).toHaveLength(count)
   }
 })

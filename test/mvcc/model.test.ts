@@ -61,7 +61,7 @@ const steps = fc.array(
       arbitrary: fc.record({
         do: fc.constant('write' as const),
         request: fc.oneof({ weight: 4, arbitrary: anyWriteOrRollback }, anyCounterTxn),
-        /** Null for an entry from before cluster format 5. */
+        /** Null for a revision without an origin, as in a backup from etcd. */
         user: fc.constantFrom(null, '', 'ann', 'bob'),
         message: fc.constantFrom('', 'why'),
         budget: fc.constantFrom(1, 2, 2.3, 5, 1000),

@@ -50,7 +50,7 @@ test.each([1n, 2n, 3n])('segments of any age yield the same window (seed %s)', (
       db.compactAll()
     }
     if (prng.chance(0.5)) {
-      // Release 0.3.0 applies entries and installs snapshots without updating the segments.
+      // Installing a snapshot does not update the segments.
       if (prng.chance(0.3)) setSegments(db, prng.pick(copies.slice(-20)))
       db.crash()
     }

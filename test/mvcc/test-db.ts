@@ -24,7 +24,7 @@ export interface Entry {
   readonly id: RequestId | null
   /** The write, or null for an entry that does not affect the store. */
   readonly request: WriteRequest | null
-  /** Absent for an entry from before cluster format 5. */
+  /** If absent, the revision has no origin, as in a backup from etcd. */
   readonly stamp?: Stamp | null
 }
 

@@ -53,7 +53,7 @@ test('a list of enums may be packed, and a field of another wire type is skipped
   expect([filters, key]).toEqual([[1, 0, 7], bytes()])
 })
 
-test('the last of two submessages wins, as it does when release 0.2.0 applies a log entry', () => {
+test('the last of two submessages wins', () => {
   const message = bytes(0x12, 2, 0x08, 2, 0x12, 3, 0x12, 1, 65)
   const { perm } = decode('AuthRoleGrantPermissionRequest', message)
   expect(perm).toEqual({ permType: 0, key: bytes(65), rangeEnd: bytes() })

@@ -7,9 +7,10 @@ import { execFile } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { CLUSTER_FORMAT } from '../../src/version.ts'
 import { kill, processesIn, root, type StartedProcess, waitForUrl } from '../harness/processes.ts'
 import { eventually } from './api.ts'
-import { type Build, buildWorkingTree } from './new-build.ts'
+import { type Build, buildNextRelease } from './new-build.ts'
 import { extractCommit, type Release, startCommit } from './releases.ts'
 
 export type Version = 'old' | 'new'
@@ -35,17 +36,21 @@ export class MixedDeployment {
   #layout = everywhere('old')
   #deploys = 0
 
-  /** Starts the old release in `dir`, and writes all output to `members.log` in it. */
-  static async start(release: Release, dir: string): Promise<MixedDeployment> {
-    const [sourceDir, dataDir] = [join(dir, 'source'), join(dir, 'data')]
-    extractCommit(release.commit, sourceDir)
-    const newBuild = await buildWorkingTree(release)
+  /** Starts `release`, or else the working tree, in `dir`. All output goes to `members.log`. */
+  static async start(release: Release | undefined, dir: string): Promise<MixedDeployment> {
+    const sourceDir = release ? join(dir, 'source') : root
+    const dataDir = join(dir, 'data')
+    if (release) extractCommit(release.commit, sourceDir)
+    const newBuild = await buildNextRelease()
     const server = await startCommit(sourceDir, dataDir, '--separate', '--verbose')
     server.child.stderr?.on('data', (text: string) =>
       writeFileSync(join(dir, 'members.log'), text, { flag: 'a' }),
     )
     const url = await waitForUrl(server)
-    const old = { code: readFileSync(bundleIn(dataDir), 'utf8'), format: release.format }
+    const old = {
+      code: readFileSync(bundleIn(dataDir), 'utf8'),
+      format: release?.format ?? CLUSTER_FORMAT,
+    }
     return new MixedDeployment(server, dataDir, url, { old, new: newBuild })
   }
 
@@ -76,8 +81,6 @@ export class MixedDeployment {
     for (const name of PROCESSES.filter((name) => layout[name] !== this.#layout[name])) {
       writeFileSync(bundleIn(this.#dataDir), this.builds[layout[name]].code)
       const config = join(this.#dataDir, 'run', `${name}.capnp`)
-      // Each version falls back to its own default regions, as in a Worker that never set them.
-      writeFileSync(config, readFileSync(config, 'utf8').replaceAll('QUORATE_REGIONS', 'UNUSED'))
       const workerd = processesIn(config).find(({ args }) => args[0]?.endsWith('workerd'))
       const restarts = this.#count(`${name} restarted`)
       kill(workerd?.pid, 'SIGKILL')

@@ -25,13 +25,11 @@ export function filesOf(version: string): Record<'release' | 'data' | 'contents'
   }
 }
 
-/** Returns the recorded releases, newest first. Throws if there are none. */
-export function recordedReleases(): [Release, ...Release[]] {
-  const [newest, ...older] = globSync('*/release.json', { cwd: RECORDED })
+/** Returns the recorded releases, newest first. */
+export function recordedReleases(): Release[] {
+  return globSync('*/release.json', { cwd: RECORDED })
     .map((file): Release => JSON.parse(readFileSync(join(RECORDED, file), 'utf8')))
     .sort((a, b) => b.version.localeCompare(a.version, 'en', { numeric: true }))
-  if (newest === undefined) throw new Error('no release is recorded. Run npm run release:record')
-  return [newest, ...older]
 }
 
 /**

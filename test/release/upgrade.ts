@@ -1,10 +1,10 @@
 /**
  * The upgrade test: `node test/release/upgrade.ts [--from VERSION]`. Under load, it takes a
  * deployment from a recorded release, by default the newest, to the working tree, rolls it back,
- * upgrades it again and finalizes it. The last line of output is "N passed, N failed".
+ * upgrades it again and finalizes it. If no release is recorded, the working tree is also the old
+ * one. The last line of output is "N passed, N failed".
  */
 import assert from 'node:assert/strict'
-import { randomUUID } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -14,9 +14,8 @@ import { buildChecker } from '../chaos/programs.ts'
 import { b64 } from '../harness/encoding.ts'
 import { addMember, call, eventually, RESPONSE_MS } from './api.ts'
 import { everywhere, type Layout, MEMBERS, type MemberName, MixedDeployment } from './deployment.ts'
+import { checkGatedEntry } from './gated-entry.ts'
 import { checkHistoryAfterFinalize, writeOldValue } from './history.ts'
-import { checkIncrements } from './increments.ts'
-import { checkFixedLeases } from './leases.ts'
 import { recordedReleases } from './releases.ts'
 import { Workload } from './workload.ts'
 
@@ -34,10 +33,10 @@ interface UpgradeStatus {
 const MAX_LEADER_ATTEMPTS = 5
 
 const releases = recordedReleases()
-const { seed, from } = parseArgs({
+const { seed, from = releases[0]?.version } = parseArgs({
   options: {
     seed: { type: 'string', default: '1' },
-    from: { type: 'string', default: releases[0].version },
+    from: { type: 'string' },
   },
 }).values
 const dir = mkdtempSync(join(tmpdir(), 'quorate-upgrade-'))
@@ -46,8 +45,6 @@ let deployment: MixedDeployment
 let workload: Workload
 /** The revision of a value that the old release wrote. */
 let oldRevision = ''
-/** The members that the old release created by default, with their regions. */
-let oldPlacement = ''
 let passed = 0
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.once(signal, () => process.exit(1))
@@ -55,13 +52,12 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
 const checker = await step('build the checker', () => buildChecker(dir))
 await step('old release', async () => {
   const release = releases.find(({ version }) => version === from)
-  assert(release !== undefined, `release ${from} is not recorded`)
+  assert(release?.version === from, `release ${from} is not recorded`)
   deployment = await MixedDeployment.start(release, dir)
   const { old, new: next } = deployment.builds
-  console.log(`upgrading release ${release.version} from format ${old.format} to ${next.format}`)
+  console.log(`upgrading ${from ?? 'the working tree'} from format ${old.format} to ${next.format}`)
   workload = await Workload.start(deployment, seed)
   await createCluster('created-by-old')
-  oldPlacement = await readPlacement('default')
   oldRevision = await writeOldValue(historyUrl())
   await checkPhase('finalized', 'old')
 })
@@ -86,11 +82,8 @@ await step('old edge, new members', async () => {
 await step('new release', async () => {
   await deployment.deploy(everywhere('new'))
   await createCluster('created-by-new')
-  assert.equal(await readPlacement('created-by-new'), 'm1.weur,m2.enam,m3.apac')
-  // `quorate deploy` repeats this call. It must find the cluster despite the new default regions.
+  // `quorate deploy` repeats this call.
   await call(deployment.url, '/clusters/default')
-  for (const cluster of ['default', 'created-by-old'])
-    assert.equal(await readPlacement(cluster), oldPlacement)
   await checkPhase('ready', 'old')
 })
 await step('rollback', async () => {
@@ -107,10 +100,6 @@ await step('finalize', async () => {
 })
 await step('a value from the old release can be restored', async () => {
   await checkHistoryAfterFinalize(historyUrl(), oldRevision)
-})
-await step('an API key can be created', async () => {
-  await call(historyUrl(), '/v3/auth/user/add', { name: 'ci', options: { no_password: true } })
-  await eventually(createApiKey)
 })
 await step('old code rejects the finalized data', async () => {
   await deployment.deploy(everywhere('old'))
@@ -144,15 +133,6 @@ async function step<T>(name: string, run: () => T | Promise<T>): Promise<T> {
   }
 }
 
-function createApiKey(): Promise<unknown> {
-  return post(
-    historyUrl(),
-    '/v3/auth/apikey/create',
-    { name: randomUUID(), user: 'ci' },
-    RESPONSE_MS,
-  )
-}
-
 /** The history is checked in a named cluster, where the workload's checker does not see it. */
 function historyUrl(): string {
   return `${deployment.url}/clusters/created-by-old`
@@ -163,23 +143,10 @@ async function createCluster(name: string): Promise<void> {
   namedClusters.push(name)
 }
 
-async function readPlacement(cluster: string): Promise<string> {
-  const { members } = await call<{ members: { peerURLs: [string] }[] }>(
-    `${deployment.url}/clusters/${cluster}`,
-    '/v3/cluster/member/list',
-    { linearizable: true },
-  )
-  return members
-    .map(({ peerURLs: [url] }) => new URL(url).hostname)
-    .sort()
-    .join()
-}
-
 /** Checks the workload and the status. `formatOf` is the version whose format must be in use. */
 async function checkPhase(state: string, formatOf: 'old' | 'new'): Promise<void> {
   const { builds, layout } = deployment
-  await checkFixedLeases(historyUrl(), builds[formatOf].format)
-  await checkIncrements(deployment, historyUrl(), builds[formatOf].format)
+  if (layout.edge === 'new') await checkGatedEntry(historyUrl(), formatOf === 'new')
   await workload.checkPhase(namedClusters)
   const { clusters } = await eventually(readStatus)
   assert.deepEqual(

@@ -346,8 +346,8 @@ export const BUGS: readonly Bug[] = [
     'counters',
     'accept an increment before the upgrade is finalized',
     300,
-    'member/api/writes.ts',
-    'flags.format >= INCREMENT_FORMAT',
+    'member/api/dispatch.ts',
+    '(minFormat ?? 0) <= Math.min(format, maxFormat)',
     'true',
   ),
   bug(

@@ -1,10 +1,10 @@
 /** The increments in the workload. */
 import { quorate } from '../../src/proto/generated/member.js'
-import { INCREMENT_FORMAT } from '../../src/version.ts'
 import { violated } from '../harness/faults.ts'
 import type { Prng } from '../harness/prng.ts'
 import type { WitnessedWrite } from './check/linear.ts'
 import type { StepChecker } from './check/steps.ts'
+import { NEXT_FORMAT } from './limits.ts'
 import { type IncrementOp, incrementsOf, type KvOp, type TxnOp, type TxnStep } from './model.ts'
 
 /** The ranges that the workload reads, watches and rolls back include these keys. */
@@ -62,7 +62,7 @@ export function checkIncrementFormat(
   witness: readonly WitnessedWrite[],
 ): void {
   const first = witness.find(({ request }) => incrementsOf(request).length > 0)
-  if (first === undefined || firstFormat >= INCREMENT_FORMAT) return
+  if (first === undefined || firstFormat >= NEXT_FORMAT) return
   const isFinalized = committed
     .slice(0, first.index)
     // An entry that starts with 0 is the finish marker of a long entry.

@@ -2,6 +2,7 @@
  * Small limits for a simulation run, so that even a short run exercises sliced work, snapshots, log
  * truncation and stalled watches.
  */
+import { CLUSTER_FORMAT } from '../../src/version.ts'
 import { Prng } from '../harness/prng.ts'
 
 /**
@@ -123,3 +124,6 @@ export function drawLimits(prng: Prng, seed: bigint): Limits {
         : null,
   }
 }
+
+/** The format that the new code imitates. Calls with an increment need it (finalize.ts). */
+export const NEXT_FORMAT = CLUSTER_FORMAT + 1

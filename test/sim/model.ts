@@ -125,10 +125,7 @@ export const COUNTER_ERRORS = [OUT_OF_BOUNDS, OVERFLOW, NOT_AN_INTEGER]
 /** Errors that reveal the store's state. Any other definite error only means "not applied". */
 export const STATE_ERRORS = [COMPACTED, FUTURE, NO_LEASE, LEASE_EXISTS, ...COUNTER_ERRORS]
 
-/**
- * Grants with these TTLs ask for a fixed lease. The mark is not part of the operation, because a
- * member in an older format drops it.
- */
+/** Grants with these TTLs ask for a fixed lease. */
 export const FIXED_TTLS: readonly number[] = [4, 9, 45]
 
 export const isLeased = (kv: Kv | null): boolean => kv !== null && kv.lease !== '0'

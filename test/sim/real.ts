@@ -3,14 +3,13 @@ import * as limits from '../../src/limits.ts'
 import { Member } from '../../src/member/member.ts'
 import { KeepWarm } from '../../src/member/sleep/keep-warm.ts'
 import * as storeLimits from '../../src/mvcc/model/limits.ts'
-import { findLiveIndex } from '../../src/mvcc/tables/live-index.ts'
 import type { Ports } from '../../src/ports.ts'
 import { CLUSTER_FORMAT } from '../../src/version.ts'
 import { recordAppendedEntries, toSimMember } from '../harness/real-member.ts'
 import type { SimMember } from '../harness/sim-member.ts'
 import { checkReadRounds } from './check/read-rounds.ts'
 import { withFinalize } from './finalize.ts'
-import type { Limits } from './limits.ts'
+import { type Limits, NEXT_FORMAT } from './limits.ts'
 
 recordAppendedEntries()
 checkReadRounds()
@@ -115,12 +114,9 @@ export function createRealMember(
   const upgraded = upgradedObjects.get(l) ?? new Set()
   upgradedObjects.set(l, upgraded)
   if (!isOld) upgraded.add(object)
-  // Older code has no live index, so this member runs without one until it has built it.
-  const index = isOld && l.repeatingFault === null ? findLiveIndex(ports.sql) : null
-  if (index !== null) ports.sql.run(`DROP INDEX ${index}`)
   const member = new Member(ports, {
     object,
-    maxFormat: isOld ? CLUSTER_FORMAT - 1 : CLUSTER_FORMAT,
+    maxFormat: isOld ? CLUSTER_FORMAT : NEXT_FORMAT,
     leaders: l.leaders,
     warmClusters: new Map(l.keepsWarm ? [['default', 'voters and replicas']] : []),
     corruptCheckMs: l.corruptCheckMs,

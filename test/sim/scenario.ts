@@ -5,7 +5,6 @@
 import { LEASE_CLOCK_STEP_MS, LEASE_SLACK_MS, MAX_CALLS_IN_FLIGHT } from '../../src/limits.ts'
 import { loadFlags } from '../../src/member/storage/member-table.ts'
 import { quorate } from '../../src/proto/generated/member.js'
-import { FIXED_LEASE_FORMAT } from '../../src/version.ts'
 import { FaultCounts, violated } from '../harness/faults.ts'
 import { Loop } from '../harness/loop.ts'
 import { Network } from '../harness/network.ts'
@@ -32,7 +31,7 @@ import { DelayedWrites } from './delayed-writes.ts'
 import { VirtualTime } from './deployment/virtual-time.ts'
 import type { Op } from './history.ts'
 import { IdempotentCalls } from './idempotent.ts'
-import { drawLimits, type Limits } from './limits.ts'
+import { drawLimits, type Limits, NEXT_FORMAT } from './limits.ts'
 import { MemberChanges } from './membership.ts'
 import type { Model, ModelOp } from './model.ts'
 import { FIXED_TTLS } from './model.ts'
@@ -625,7 +624,8 @@ class World {
   /** Checks that keepalives, increments, sleep and restarts do not delay the end of a fixed lease. */
   private checkFixedLease(grantedBy: 'grant' | 'increment'): void {
     const { loop, prng, healthy } = this
-    if (healthy.some(({ disk }) => (loadFlags(disk)?.format ?? 0) < FIXED_LEASE_FORMAT)) return
+    const isFinalized = healthy.every(({ disk }) => loadFlags(disk).format === NEXT_FORMAT)
+    if (grantedBy === 'increment' && !isFinalized) return
     for (const node of healthy) {
       node.punctualAlarms = true
       node.scheduleAlarm()

@@ -74,7 +74,7 @@ test("a member's optional features are off until their examples are uncommented"
   })
 })
 
-test('the placeholders that release 0.2.0 deployed still select the defaults', () => {
+test('zero and empty values select the defaults', () => {
   const deployed = {
     QUORATE_AUTO_COMPACTION_MODE: 'periodic',
     QUORATE_AUTO_COMPACTION_RETENTION: '0',

@@ -1,7 +1,8 @@
 /** How long an app with little traffic waits for its configuration, and what that costs. */
-import { costInDollars, FREE_PLAN, mapUsage, type Usage } from '../../../src/base/billing.ts'
+import { costInDollars, mapUsage, type Usage } from '../../../src/base/billing.ts'
 import { DEFAULT_CACHE_LIFETIME_MS } from '../../../src/limits.ts'
 import { Prng } from '../../../test/harness/prng.ts'
+import { FREE_PLAN } from '../../free-plan.ts'
 import { atMost, type BenchmarkResult, count } from '../../report.ts'
 import { quantile } from '../../stats.ts'
 import { replay } from '../year/replay.ts'

@@ -1,7 +1,8 @@
 /** Which small apps fit the free plan, and how long their calls take after a pause. */
 import type { Binding, Client } from '../../../packages/client/src/index.ts'
-import { FREE_PLAN, GB, type Usage } from '../../../src/base/billing.ts'
+import { GB, type Usage } from '../../../src/base/billing.ts'
 import { COMPACTION_REVISION_SLACK } from '../../../src/limits.ts'
+import { FREE_PLAN } from '../../free-plan.ts'
 import { atMost, type BenchmarkResult, count, type Verdict } from '../../report.ts'
 import { runCronJob } from '../year/app.ts'
 import { replay } from '../year/replay.ts'

@@ -1,6 +1,7 @@
 /** What an app costs per day as its cluster ages. The results are in docs/reference/pricing.md. */
 import { writeFileSync } from 'node:fs'
-import { costInDollars, FREE_PLAN, GB, type Usage } from '../../../src/base/billing.ts'
+import { costInDollars, GB, type Usage } from '../../../src/base/billing.ts'
+import { FREE_PLAN } from '../../free-plan.ts'
 import type { Options } from '../../options.ts'
 import { type BenchmarkResult, number } from '../../report.ts'
 import { drawPanels, type Panel } from './chart.ts'

@@ -1,8 +1,9 @@
 /** Measures some days in the life of one deployment, and compares them with the targets. */
-import { FREE_PLAN, mapUsage, type Usage } from '../../../src/base/billing.ts'
+import { mapUsage, type Usage } from '../../../src/base/billing.ts'
 import { openStore } from '../../../src/mvcc/index.ts'
 import type { Disk } from '../../../test/harness/disk.ts'
 import type { Rows } from '../../../test/harness/row-meter.ts'
+import { FREE_PLAN } from '../../free-plan.ts'
 import { atMost, number, type Verdict } from '../../report.ts'
 import { Deployment } from '../config/platform/deployment.ts'
 import type { Platform } from '../config/platform/platform.ts'

@@ -77,7 +77,6 @@ test.each([
   [`${BOUND}[previews]\n`, 'warning', 'previews have no binding'],
   [BOUND + inPreviews(BOUND), 'warning', 'lets any branch change your keys'],
   [`${BOUND}${inPreviews(BOUND)}props.readOnly = true\n`, 'passed', 'configured correctly'],
-  [`${BOUND}${inPreviews(BOUND)}props.user = "app-preview"\n`, 'warning', 'acts as app-preview'],
   [
     `${BOUND}props.prefix = "a/"\n${inPreviews(BOUND)}props.readOnly = true\n`,
     'warning',

@@ -7,7 +7,7 @@ type State = 'finalized' | 'ready' | 'blocked' | 'down'
 const M1 = { name: 'm1', release: '0.2.0', max_format: 5 }
 
 /** Serves the admin API for clusters in these states, and records the calls that finalize. */
-async function deployment(states: Record<string, State>, members: readonly object[] = [M1]) {
+async function deployment(states: Record<string, State>) {
   const finalized: string[] = []
   const url = await serve(async (request, response) => {
     const [, , cluster = ''] = (request.url ?? '').split('/')
@@ -25,7 +25,7 @@ async function deployment(states: Record<string, State>, members: readonly objec
       rollback_possible: state !== 'finalized',
       oldest_release: state === 'finalized' ? '0.2.0' : '0.1.0',
       problems: state === 'blocked' ? ['member m2 is unreachable'] : [],
-      members,
+      members: [M1],
     }
     if (state === 'down') response.writeHead(503).end('{"message":"request timed out"}')
     else if (cluster !== '') response.end(JSON.stringify(upgrade))
@@ -58,17 +58,6 @@ test('finalize needs confirmation, and finalizes the default cluster last', asyn
   expect((await run('finalize', '--yes')).out).toContain('default: format 5, finalized')
   expect((await run('finalize')).code).toBe(0)
   expect(finalized).toEqual(['a {"format":5}', 'default {"format":5}'])
-})
-
-test('finalize prints the total cost of the index before it asks', async () => {
-  const cost = { max_rows_read: 250_000, rows_written: 60_000, bytes: 3e6 }
-  const members = [M1, { ...M1, name: 'm2', index_cost: cost }]
-  const { run, finalized } = await deployment({ default: 'ready', a: 'ready' }, members)
-  expect((await run('finalize')).err).toContain(`
-  Rows written  120,000 (120% of the free plan's daily limit)
-  Rows read     at most 500,000 (10% of the free plan's daily limit)
-  Storage       about 6 MB`)
-  expect(finalized).toEqual([])
 })
 
 test.each([

@@ -103,7 +103,6 @@ export class CallDispatcher {
   /** Handles one call within a turn. `send` is called once, in this turn or a later one. */
   handle(incoming: quorate.member.ICall, send: Reply): void {
     this.#engine.sleeper.evictionGuard.onRequest()
-    if (incoming.method === Method.INCREMENT_TXN) incoming.method = Method.TXN
     const call = this.#meter.onCall(incoming)
     const { access } = this.#engine
     // Resolve the user first, because the call may invalidate its own token. If this member has not
@@ -172,7 +171,22 @@ export class CallDispatcher {
       this.#engine.access.admit(call)
     }
     if (!hasFlag(call.method, 'safeMode')) this.#rejectInSafeMode(call)
-    this.#dispatch(call, reply)
+    if (this.#hasFormatFor(call)) {
+      this.#dispatch(call, reply)
+      return
+    }
+    // An entry that this member has not applied yet may raise the format.
+    const { timeoutMs = 0, authRequired = false } = call
+    this.#readCalls.whenReadable({ timeoutMs, authRequired }, true, reply, () => {
+      if (!this.#hasFormatFor(call)) throw Errors.upgradeNotFinalized()
+      this.#dispatch(call, reply)
+    })
+  }
+
+  /** See `Call.min_format`. */
+  #hasFormatFor({ minFormat }: Call): boolean {
+    const { format, maxFormat } = this.#engine.flags
+    return (minFormat ?? 0) <= Math.min(format, maxFormat)
   }
 
   #dispatch(incoming: Call, reply: Reply): void {
@@ -191,9 +205,7 @@ export class CallDispatcher {
         this.#writeCalls.write(
           call,
           method,
-          method === Method.LEASE_GRANT
-            ? prepareGrant(body, call, this.#engine.flags.format)
-            : body,
+          method === Method.LEASE_GRANT ? prepareGrant(body, call) : body,
           reply,
         )
         return

@@ -14,7 +14,6 @@ import type { Clock, Memory } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { decodeMessage } from '../../proto/wire.ts'
 import { type LeaseId, leaseId, revision } from '../../types.ts'
-import { FIXED_LEASE_FORMAT } from '../../version.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { LeaseResponse } from '../lease/requests.ts'
 import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/reply.ts'
@@ -46,13 +45,9 @@ interface Listing<Item> {
 /**
  * Fills in the parts of a grant that must be known before it is proposed: the TTL, and the lease ID
  * if the client did not choose one. The ID is derived from the request ID, so that every attempt on
- * any member requests the same lease. `format` is the cluster's format.
+ * any member requests the same lease.
  */
-export function prepareGrant(
-  body: Uint8Array,
-  call: Pick<IncomingCall, 'requestId'>,
-  format: number,
-): Uint8Array {
+export function prepareGrant(body: Uint8Array, call: Pick<IncomingCall, 'requestId'>): Uint8Array {
   const request = convert.decodeLeaseGrant(body)
   if (request.ttl > MAX_LEASE_TTL) throw Errors.leaseTTLTooLarge()
   let { id } = request
@@ -67,7 +62,7 @@ export function prepareGrant(
     kind: 'leaseGrant',
     id,
     ttl: Math.max(request.ttl, MIN_LEASE_TTL),
-    fixed: request.fixed === true && format >= FIXED_LEASE_FORMAT,
+    fixed: request.fixed === true,
   })
 }
 

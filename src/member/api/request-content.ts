@@ -48,8 +48,7 @@ function writeContent(request: EntryRequest): Content {
     case 'compaction':
       return [request.revision, request.physical]
     case 'leaseGrant':
-      // `fixed` is not listed, because a retry may pass through a release that drops it.
-      return [request.id, request.ttl]
+      return request.fixed ? [request.id, request.ttl, true] : [request.id, request.ttl]
     case 'leaseRevoke':
       return [request.id]
     case 'auth':

@@ -11,7 +11,6 @@ import type { Clock, Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { NO_MEMBER, revision } from '../../types.ts'
 import { ETCD_STORAGE_VERSION, ETCD_VERSION, QUORATE_VERSION } from '../../version.ts'
-import { indexCost } from '../background/index-builder.ts'
 import type { Engine } from '../engine/engine.ts'
 import { renderMemberMetrics } from '../metrics/metrics.ts'
 import { errorResponse, type Reply } from '../turn/reply.ts'
@@ -119,7 +118,6 @@ export class StatusCalls {
       release: QUORATE_VERSION,
       addresses: memberAddresses(membership),
       safeMode: safeMode.isActive,
-      indexCost: indexCost(this.#engine),
     }).finish()
   }
 

@@ -15,7 +15,6 @@ import type { Clock, Random } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { leaseId, logIndex, type RequestId } from '../../types.ts'
-import { INCREMENT_FORMAT } from '../../version.ts'
 import { permitsRequest } from '../access/permissions.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
@@ -73,7 +72,7 @@ export class WriteCalls {
     const denial = checkPermission(engine, call, id, principal, request)
     const isDuplicate = recent !== null || engine.writes.get(id) !== undefined
     const account = accountOf(call)
-    let rejection = denial ?? checkFormat(engine, request)
+    let rejection = denial
     if (rejection === null && !isDuplicate && !isStateRequest(request)) {
       const shape = shapeOf(request)
       if (shape.limited.length > 0 && scannedRows === undefined) {
@@ -92,8 +91,8 @@ export class WriteCalls {
       )
     if (rejection !== null) {
       if (isConfirmed) throw rejection
-      // An entry that this member has not applied yet may grant the permission, change the schema
-      // or the format, empty a range, or be an earlier attempt.
+      // An entry that this member has not applied yet may grant the permission, change the schema,
+      // empty a range, or be an earlier attempt.
       confirm(reply)
       return
     }
@@ -186,11 +185,6 @@ export class WriteCalls {
     const firstId = leaseId((mintId(this.#random) >> 2n) + 1n)
     return { ...request, grants: { firstId, time: this.#clock.now() } }
   }
-}
-
-function checkFormat({ flags }: Engine, request: EntryRequest): EtcdError | null {
-  if (flags.format >= INCREMENT_FORMAT || request.kind !== 'txn') return null
-  return incrementsOf(request).length > 0 ? Errors.upgradeNotFinalized() : null
 }
 
 /**

@@ -20,6 +20,7 @@ import type { Ports } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
 import { fromU64, toU64 } from '../../proto/int64.ts'
 import { memberId } from '../../types.ts'
+import { OLDEST_FORMAT } from '../../version.ts'
 import type { FlagsRequest, SettlementRequest } from '../storage/log-entry.ts'
 import { loadFlags, NewerDataError, STORAGE_FORMAT, saveFlags } from '../storage/member-table.ts'
 import { estimateCost } from './cost.ts'
@@ -64,7 +65,7 @@ export class Flags {
   readonly #logLine: Ports['host']['log']
   #alarms: readonly ClusterAlarm[] = []
   #downgrade = ''
-  #format = 1
+  #format = OLDEST_FORMAT
   #settlement = settlementFromWire({})
   /** The highest format that this version supports. */
   readonly maxFormat: number
@@ -74,7 +75,7 @@ export class Flags {
     this.#sql = sql
     this.#logLine = (level, event, fields) => host.log(level, event, fields)
     this.maxFormat = maxFormat
-    this.#load(loadFlags(sql) ?? {})
+    this.#load(loadFlags(sql))
     if (this.isUnsupported) throw new NewerDataError(this.#format, maxFormat)
   }
 
@@ -225,7 +226,7 @@ export class Flags {
       type: a.type ?? 0,
     }))
     this.#downgrade = wire.downgrade ?? ''
-    this.#format = wire.format || 1
+    this.#format = wire.format ?? OLDEST_FORMAT
     this.#settlement = settlementFromWire(wire)
   }
 }

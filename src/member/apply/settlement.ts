@@ -54,11 +54,12 @@ export function applySettlement(state: Settlement, request: SettlementRequest): 
   }
 }
 
-/** Writes no field for the initial state, so that the flags of older formats stay unchanged. */
 export function settlementToWire(state: Settlement): quorate.member.IFlags {
   const { lifetimeVersion, cacheLifetimeMs, settleLifetimeMs } = state
   return {
-    ...(lifetimeVersion > 0 && { lifetimeVersion, cacheLifetimeMs, settleLifetimeMs }),
+    lifetimeVersion,
+    cacheLifetimeMs,
+    settleLifetimeMs,
     unconfirmed: state.unconfirmed.map(memberToWire),
     expired: state.expired.map((id) => fromU64(id)),
   }

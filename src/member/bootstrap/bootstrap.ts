@@ -13,6 +13,7 @@ import { quorate } from '../../proto/generated/member.js'
 import { fromU64, toU64 } from '../../proto/int64.ts'
 import { decodeMessage } from '../../proto/wire.ts'
 import type { MemberId } from '../../types.ts'
+import { OLDEST_FORMAT } from '../../version.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { EngineOptions } from '../engine/options.ts'
 import { decodeIntroduction, introduce } from '../membership/introduce.ts'
@@ -342,7 +343,9 @@ export class Bootstrap {
 
   /** Handles an introduction, which tells this object that it is a member of a cluster. */
   onIntroduction(wire: quorate.member.IIntroduce): PeerResponse {
-    if ((wire.format ?? 1) > this.#maxFormat) return { rejection: 'uses a newer format' }
+    const format = wire.format ?? 0
+    if (format < OLDEST_FORMAT || format > this.#maxFormat)
+      return { rejection: 'unsupported format' }
     if (this.#creating) return { rejection: 'is creating a cluster itself' }
     let initial: ReturnType<typeof decodeIntroduction>
     try {

@@ -6,7 +6,7 @@
 
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
 import { Code, EtcdError, invalidArgument } from '../../errors/index.ts'
-import { countOverdueKeys, unfixLeases } from '../../lease/index.ts'
+import { countOverdueKeys } from '../../lease/index.ts'
 import { MAX_INITIAL_MEMBERS, PIPELINE_TIMEOUT_MS } from '../../limits.ts'
 import { openStore } from '../../mvcc/index.ts'
 import type { Ports, Sql } from '../../ports.ts'
@@ -14,7 +14,7 @@ import { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
 import type { ConfState } from '../../raft/index.ts'
 import { type ClusterId, clusterId, logIndex, memberId, NO_MEMBER, term } from '../../types.ts'
-import { FIXED_LEASE_FORMAT, OLDEST_FORMAT } from '../../version.ts'
+import { OLDEST_FORMAT } from '../../version.ts'
 import type { NewIdentity } from '../membership/introduce.ts'
 import { createLog } from '../storage/log-slots.ts'
 import {
@@ -58,12 +58,8 @@ export function initRestoredStorage(
   flags: quorate.member.IFlags,
 ): void {
   const { sql, clock } = ports
-  // The format was not known yet when the leases were imported.
-  const restoredLeases = quorate.member.RestoredLeases.encode(
-    initial.identity.format < FIXED_LEASE_FORMAT
-      ? { unfixed: unfixLeases(sql, clock.now()) }
-      : { overdueKeys: countOverdueKeys(sql, clock.now()) },
-  ).finish()
+  const overdueKeys = countOverdueKeys(sql, clock.now())
+  const restoredLeases = quorate.member.RestoredLeases.encode({ overdueKeys }).finish()
   createMemberTable(sql, { ...initial.identity, restoredLeases }, initial.membership, initial.conf)
   createLog(sql, RESTORED_INDEX, RESTORED_TERM)
   saveHardState(sql, {
@@ -136,7 +132,7 @@ export function probeInitialMembers(
           )
       } else {
         const response = decodePeerResponse(result.body)
-        format = Math.min(format, response?.maxFormat || 1)
+        format = Math.min(format, response?.maxFormat ?? 0)
         if (!response?.uninitialized) {
           const message = `quorate: initial member ${initialMember.name} already belongs to a cluster`
           error = new EtcdError(Code.FailedPrecondition, message)

@@ -29,8 +29,7 @@ export function retirementRow(sql: Sql, engine: Engine | null): Tombstone {
     const { addresses = null, origin } = tombstone
     return { ...tombstone, ...base, remains: tombstone.remains ?? { addresses, origin } }
   }
-  const { cluster, id } = identity
-  const origin = toU64(identity.origin) === 0n ? cluster : identity.origin
+  const { cluster, id, origin } = identity
   const addresses = memberAddresses(membershipFromWire(membership))
   // A member that starts from a snapshot has no list until the snapshot has arrived.
   const startedEmpty =
@@ -44,7 +43,7 @@ export function retirementRow(sql: Sql, engine: Engine | null): Tombstone {
       ...flags.unconfirmed,
     ],
     clusters: hasList ? (clusters ?? {}) : null,
-    format: flags.format || identity.format || 1,
+    format: flags.format,
     cacheLifetimeMs: toU64(flags.lifetimeVersion) > 0n ? flags.settleLifetimeMs : null,
     authDisabled: engine !== null && !engine.store.restoring && !engine.store.auth.enabled,
   }

@@ -21,7 +21,6 @@ import {
   NO_MEMBER,
   type Term,
 } from '../../types.ts'
-import { OLDEST_FORMAT } from '../../version.ts'
 import type { Access } from '../access/access.ts'
 import { Schemas } from '../access/schemas.ts'
 import { Applier } from '../apply/applier.ts'
@@ -34,7 +33,6 @@ import { AutoCompact } from '../background/auto-compaction.ts'
 import { ClusterFormat } from '../background/cluster-format.ts'
 import { CorruptionCheck } from '../background/corruption-check.ts'
 import { HashRuns } from '../background/hash-run.ts'
-import { IndexBuilder } from '../background/index-builder.ts'
 import type { PhysicalCompaction } from '../background/physical-compaction.ts'
 import { Events } from '../events/events.ts'
 import { CampaignTimer } from '../leadership/campaign-timer.ts'
@@ -61,12 +59,7 @@ import { WriteRateLimit } from '../proposal/write-rate-limit.ts'
 import { AbsentMembers } from '../sleep/absent-members.ts'
 import { KeepWarm } from '../sleep/keep-warm.ts'
 import { Sleeper } from '../sleep/sleeper.ts'
-import {
-  type Identity,
-  loadHardState,
-  loadIdentity,
-  OlderDataError,
-} from '../storage/member-table.ts'
+import { type Identity, loadHardState, loadIdentity } from '../storage/member-table.ts'
 import type { SqlLog } from '../storage/sql-log.ts'
 import type { BusyReason, WakeReason } from '../turn/awake-reason.ts'
 import { Counters } from '../turn/counters.ts'
@@ -162,9 +155,6 @@ export class Engine {
     this.roster = new Roster(sql, this.identity)
     this.store = openStore(sql)
     this.flags = new Flags(ports, this.#options.maxFormat)
-    // A member that waits for a snapshot has no data. The snapshot brings the current format.
-    if (this.flags.format < OLDEST_FORMAT && !this.store.restoring)
-      throw new OlderDataError(this.flags.format)
     this.safeMode = new SafeMode(this, ports.crashes)
     this.consensus = openConsensus(this, ports, this.#options)
     const { log, raft } = this.consensus
@@ -240,7 +230,6 @@ export class Engine {
       this.removalNotices,
       this.leases,
       this.physical,
-      new IndexBuilder(this),
       this.hashes,
       this.transfers,
       this.leaderMover,

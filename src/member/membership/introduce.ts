@@ -12,7 +12,6 @@ import type { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
 import type { ConfState } from '../../raft/index.ts'
 import { clusterId, type MemberId, memberId } from '../../types.ts'
-import { OLDEST_FORMAT } from '../../version.ts'
 import type { Identity } from '../storage/member-table.ts'
 import {
   confFromWire,
@@ -82,17 +81,15 @@ export function decodeIntroduction(wire: quorate.member.IIntroduce): NewIdentity
   if (!membership.members.some((m) => m.id === id)) {
     throw invalidArgument('the introduced member is not in the membership')
   }
-  const format = wire.format || 1
   const identity = {
     clusterName: wire.clusterName ?? '',
     cluster: membership.cluster,
-    origin: clusterId(toU64(wire.origin) || membership.cluster),
+    origin: clusterId(toU64(wire.origin)),
     generation: toNumber(wire.generation),
     id,
     creator: false,
-    // This version cannot replay a log that starts in an older format, so it needs a snapshot.
-    restored: Boolean(wire.restored) || format < OLDEST_FORMAT,
-    format,
+    restored: Boolean(wire.restored),
+    format: wire.format ?? 0,
     incarnation: toU64(wire.incarnation),
     formerClusters: [],
   }

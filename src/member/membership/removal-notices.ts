@@ -7,8 +7,7 @@
  * Settled writes must know which removed members may still serve reads. The list is therefore part
  * of the cluster's flags, and the leader records each confirmation in the log. If a member does not
  * confirm, the leader stays awake until that member's last freshness check has expired, and records
- * that instead. The members of a former cluster, and those removed before format 5, are listed
- * only in the identity row.
+ * that instead. The members of a former cluster are listed only in the identity row.
  */
 import { contactInfo, type MemberInfo } from '../../cluster/membership.ts'
 import { encode } from '../../etcd/codec.ts'
@@ -114,11 +113,7 @@ export class RemovalNotices {
     const { identity, flags } = this.#host
     const { unconfirmed } = flags.settlement
     if (unconfirmed.length === 0) return this.#formerClusters
-    const own = this.#formerClusters.find((f) => f.cluster === identity.cluster)
-    return [
-      ...this.#formerClusters.filter((f) => f !== own),
-      { cluster: identity.cluster, unnotified: [...(own?.unnotified ?? []), ...unconfirmed] },
-    ]
+    return [...this.#formerClusters, { cluster: identity.cluster, unnotified: unconfirmed }]
   }
 
   /** Reports whether a batch carries an ID that this cluster had before a recovery. */

@@ -17,7 +17,6 @@ import {
   decodeLeaseRevoke,
   decodePut,
   decodeTxn,
-  encodeTxnRequest,
 } from '../../etcd/convert.ts'
 import { decodeRollback } from '../../etcd/history.ts'
 import {
@@ -28,7 +27,7 @@ import {
 } from '../../etcd/maintenance.ts'
 import { decodeSetCacheLifetime } from '../../etcd/settle.ts'
 import { requestIdOf } from '../../mvcc/model/keys.ts'
-import type { RequestOp, Stamp, WriteRequest } from '../../mvcc/model/types.ts'
+import type { Stamp, WriteRequest } from '../../mvcc/model/types.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../../proto/int64.ts'
 import { decodeMessage } from '../../proto/wire.ts'
@@ -42,13 +41,9 @@ import {
   NO_LEASE,
   type RequestId,
 } from '../../types.ts'
-import { NO_COUNT_FORMAT } from '../../version.ts'
 
 const Method = quorate.member.Method
 type Method = quorate.member.Method
-
-/** The first format whose entries have a stamp. An upgraded cluster's log can hold older ones. */
-const STAMP_FORMAT = 5
 
 /** Raises the cluster's format. See ClusterFormat. */
 export interface FormatRequest {
@@ -122,13 +117,7 @@ export interface LoggedRequest {
   readonly request: EntryRequest
   /** See {@link RetryInfo.since}. */
   readonly since: LogIndex
-  /** Null if the entry's format is too old to have one. */
-  readonly stamp: Stamp | null
-}
-
-function hasNoCount(op: RequestOp): boolean {
-  if (op.kind === 'txn') return op.success.some(hasNoCount) || op.failure.some(hasNoCount)
-  return op.kind === 'range' && op.noCount === true
+  readonly stamp: Stamp
 }
 
 /** Encodes a log entry. `format` is the cluster's format as applied by the proposer. */
@@ -148,10 +137,7 @@ export function encodeEntry(p: Proposal, { retry, since }: RetryInfo, format: nu
       wire.deleteRange = p.body
       break
     case Method.TXN:
-      wire.txn =
-        format < NO_COUNT_FORMAT && p.request?.kind === 'txn' && hasNoCount(p.request)
-          ? encodeTxnRequest(p.request)
-          : p.body
+      wire.txn = p.body
       if (p.request?.kind === 'txn' && p.request.grants !== undefined) {
         wire.firstLease = fromU64(p.request.grants.firstId)
         wire.time = p.request.grants.time
@@ -213,7 +199,7 @@ export function decodeEntry(data: Uint8Array, format: number): LoggedRequest {
         : { user: wire.user, revision: authRevision(toNumber(wire.authRevision)) },
     request: decodeRequest(wire),
     since: logIndex(toNumber(wire.since)),
-    stamp: wire.version >= STAMP_FORMAT ? { time: toNumber(wire.time), user: wire.user } : null,
+    stamp: { time: toNumber(wire.time), user: wire.user },
   }
 }
 

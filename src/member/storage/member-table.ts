@@ -30,11 +30,12 @@ import {
   type Term,
   term,
 } from '../../types.ts'
-import { OLDEST_FORMAT } from '../../version.ts'
 import { confFromWire, confToWire } from './peer-codec.ts'
 
 /** The version of all data that a member writes. Data with a newer version is rejected. */
-export const STORAGE_FORMAT = 1
+export const STORAGE_FORMAT = 2
+/** The version that Quorate 0.4.0 and earlier wrote. */
+const OBSOLETE_STORAGE_FORMAT = 1
 
 export interface Identity {
   readonly clusterName: string
@@ -94,14 +95,8 @@ export class NewerDataError extends Error {
   }
 }
 
-export class OlderDataError extends Error {
-  constructor(format: number) {
-    super(
-      `quorate: this member's data has format ${format}, but this version needs at least ${OLDEST_FORMAT}. The data is unchanged: deploy release 0.3.0, run "quorate upgrade finalize", and then deploy this version again. If the cluster is already finalized, remove this member and add it again`,
-    )
-    this.name = 'OlderDataError'
-  }
-}
+/** Thrown if Quorate 0.4.0 or earlier wrote the object's data. */
+export class ObsoleteDataError extends Error {}
 
 export function isUninitialized(sql: Sql): boolean {
   return !hasTable(sql, 'member')
@@ -177,19 +172,20 @@ function readRequired(sql: Sql, name: string): Uint8Array {
   return value
 }
 
-/** @throws NewerDataError */
+/** @throws ObsoleteDataError, NewerDataError */
 export function loadIdentity(sql: Sql): Identity {
   const wire = quorate.member.Identity.decode(readRequired(sql, 'identity'))
+  if (wire.version <= OBSOLETE_STORAGE_FORMAT) throw new ObsoleteDataError()
   if (wire.version > STORAGE_FORMAT) throw new NewerDataError(wire.version)
   return {
     clusterName: wire.clusterName,
     cluster: clusterId(toU64(wire.cluster)),
-    origin: clusterId(toU64(wire.origin) || toU64(wire.cluster)),
+    origin: clusterId(toU64(wire.origin)),
     generation: toNumber(wire.generation),
     id: memberId(toU64(wire.id)),
     creator: wire.creator,
     restored: wire.restored,
-    format: wire.format || 1,
+    format: wire.format,
     incarnation: toU64(wire.incarnation),
     formerClusters: wire.formerClusters.map((f) => ({
       cluster: clusterId(toU64(f.cluster)),
@@ -230,11 +226,9 @@ export function saveMembership(sql: Sql, membership: Membership, conf: ConfState
   write(sql, 'membership', quorate.member.Membership.encode(wire).finish())
 }
 
-/** Returns the cluster's flags, or null if none have ever been set. */
-export function loadFlags(sql: Sql): quorate.member.IFlags | null {
-  const bytes = read(sql, 'flags')
-  if (bytes === null) return null
-  const wire = quorate.member.Flags.decode(bytes)
+/** @throws NewerDataError */
+export function loadFlags(sql: Sql): quorate.member.IFlags {
+  const wire = quorate.member.Flags.decode(readRequired(sql, 'flags'))
   if (wire.version > STORAGE_FORMAT) throw new NewerDataError(wire.version)
   return wire
 }
@@ -302,6 +296,7 @@ export function loadRemovedMember(sql: Sql): quorate.member.IRemovedMember | nul
   const bytes = read(sql, 'departed')
   if (bytes === null) return null
   const wire = quorate.member.RemovedMember.decode(bytes)
+  if (wire.version <= OBSOLETE_STORAGE_FORMAT) throw new ObsoleteDataError()
   if (wire.version > STORAGE_FORMAT) throw new NewerDataError(wire.version)
   return wire
 }

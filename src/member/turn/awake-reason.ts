@@ -30,7 +30,6 @@ export type BusyReason =
   | 'longRead'
   | 'watches'
   | 'physicalCompaction'
-  | 'indexBuild'
   | 'snapshotSend'
   | 'formerState'
   | 'removedMember'

@@ -389,7 +389,7 @@ export interface KeyChange extends Pick<Event, 'kv' | 'deleted'> {
   readonly prevKv: KeyValue | null
 }
 
-/** When an entry was proposed, and for which user. Entries have it since cluster format 5. */
+/** When an entry was proposed, and for which user. */
 export interface Stamp {
   /** In milliseconds since the epoch, on the proposer's clock. */
   readonly time: number

@@ -109,8 +109,6 @@ export function importSlice(store: StoreState, rowBudget: number): boolean {
   if (state.aborting) throw new Error('the import is being aborted')
   if (!state.clearing) return true
   if (!clear(store, state, rowBudget)) return false
-  // Tables from an older release have no index. They are empty now, so building it is free.
-  if (store.restoring) store.live.buildIndex()
   state.clearing = false
   writeImport(store.sql, state)
   return true

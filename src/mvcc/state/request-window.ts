@@ -15,8 +15,7 @@ import { readSegments, removeSegments, type Segment, writeSegment } from '../tab
  *
  * The `history` table is the source of truth, but it may have a row for each entry. The window is
  * therefore also saved in a few large segments, and only newer entries are loaded from `history`.
- * A segment describes committed entries, so it stays correct even if a release that ignores
- * segments runs in between.
+ * A segment describes committed entries, so it stays correct after a snapshot is installed.
  */
 export class RequestWindow {
   readonly size: number

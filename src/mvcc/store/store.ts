@@ -51,7 +51,6 @@ import type { SnapshotHeader } from '../snapshot/format.ts'
 import { chunkCursors, type ImportState } from '../snapshot/import.ts'
 import type { Pin, StoreState } from '../state/store-state.ts'
 import { type Work, WorkJob } from '../state/work.ts'
-import type { LiveKeys } from '../tables/live-keys.ts'
 import { afterRevision } from '../tables/versions.ts'
 import { type ApplyCost, applyCostJob, type WriteShape } from '../write/apply-cost.ts'
 import { type Batch, SlicedWrite } from '../write/batch.ts'
@@ -161,11 +160,6 @@ export class Store {
    */
   get isWritable(): boolean {
     return this.#state.importing === null
-  }
-
-  /** The index of live keys, which a store from an older release has to build. */
-  get live(): Pick<LiveKeys, 'hasIndex' | 'buildAttempts' | 'recordBuildAttempt' | 'buildIndex'> {
-    return this.#state.live
   }
 
   /** The number of keys, or null if they have to be counted. */

@@ -1,7 +1,5 @@
-/**
- * The live index: a partial index of the `key` rows that are not tombstones. SQLite maintains it,
- * also while an older release runs. A store gives the same results without it.
- */
+/** The live index: a partial index of the `key` rows that are not tombstones. */
+import { failInvariant } from '../../base/invariant.ts'
 import { firstRow } from '../../base/sql.ts'
 import type { Sql } from '../../ports.ts'
 
@@ -16,16 +14,15 @@ export type KeySource = LiveIndex | 'all'
 const IS_LIVE = 'create_rev > 0'
 const FIND = "SELECT name FROM sqlite_master WHERE type = 'index' AND name GLOB 'key_live_?'"
 
-export function findLiveIndex(sql: Sql): LiveIndex | null {
+export function findLiveIndex(sql: Sql): LiveIndex {
   const row = firstRow(sql.query(`${FIND} AND tbl_name = 'key' LIMIT 1`))
-  return NAMES.find((name) => name === row?.[0]) ?? null
+  return NAMES.find((name) => name === row?.[0]) ?? failInvariant('the live index is missing')
 }
 
-/** Creates the index, which must not exist. This reads the whole table in one statement. */
-export function createLiveIndex(sql: Sql): LiveIndex {
+/** Creates the index, which must not exist. */
+export function createLiveIndex(sql: Sql): void {
   const name = NAMES[firstRow(sql.query(FIND))?.[0] === NAMES[0] ? 1 : 0]
   sql.run(`CREATE INDEX ${name} ON key(key, create_rev) WHERE ${IS_LIVE}`)
-  return name
 }
 
 /** Builds statements for each source. `from` is a FROM clause that a condition must follow. */

@@ -16,8 +16,7 @@ import {
 import type { Version } from '../model/version.ts'
 import { type RowKey, rowBefore } from './history-table.ts'
 import { type NewestVersion, readKeys } from './key-table.ts'
-import { createLiveIndex, findLiveIndex, type KeySource, type LiveIndex } from './live-index.ts'
-import { readIndexAttempts, writeIndexAttempts } from './meta.ts'
+import { findLiveIndex, type KeySource, type LiveIndex } from './live-index.ts'
 import { decodeRecords, recordToVersion } from './record.ts'
 import { afterRevision, beforeChange, isVisibleAt, type ReadPoint } from './versions.ts'
 
@@ -51,8 +50,7 @@ function compareCost(names: readonly string[]): number {
  */
 export class LiveKeys {
   readonly #sql: Sql
-  #index: LiveIndex | null
-  #buildAttempts: number | null = null
+  readonly #index: LiveIndex
   /** All deletes after `#horizon`, oldest first. */
   #deletes: Delete[] = []
   #keyBytes = 0
@@ -66,25 +64,6 @@ export class LiveKeys {
   constructor(sql: Sql) {
     this.#sql = sql
     this.#index = findLiveIndex(sql)
-  }
-
-  get hasIndex(): boolean {
-    return this.#index !== null
-  }
-
-  /** How often this store has started to add the index to existing rows. */
-  get buildAttempts(): number {
-    this.#buildAttempts ??= readIndexAttempts(this.#sql)
-    return this.#buildAttempts
-  }
-
-  recordBuildAttempt(): void {
-    this.#buildAttempts = this.buildAttempts + 1
-    writeIndexAttempts(this.#sql, this.#buildAttempts)
-  }
-
-  buildIndex(): void {
-    this.#index ??= createLiveIndex(this.#sql)
   }
 
   /** The approximate memory use. */
@@ -128,7 +107,7 @@ export class LiveKeys {
 
   /** Whether a scan that has to read all rows may yet be able to switch to the index. */
   get canLookBack(): boolean {
-    return this.hasIndex && this.#lookBackFrom !== null && this.#spent < LOOK_BACK_ROWS
+    return this.#lookBackFrom !== null && this.#spent < LOOK_BACK_ROWS
   }
 
   /** Records that a scan has read tombstones. Looking back is worthwhile only in proportion. */
@@ -142,7 +121,7 @@ export class LiveKeys {
       if (!this.canLookBack || this.#spent >= this.#allowance || budget.rows <= 0) return 'all'
       budget.rows -= this.#lookBack()
     }
-    return this.#index ?? 'all'
+    return this.#index
   }
 
   #covers({ main, sub }: ReadPoint): boolean {

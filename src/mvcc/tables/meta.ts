@@ -92,14 +92,6 @@ export function writeFormat(sql: Sql, version: number): void {
   write(sql, 'format', wire.Format.encode({ version }).finish())
 }
 
-export function readIndexAttempts(sql: Sql): number {
-  return read(sql, 'index_attempts')?.[0] ?? 0
-}
-
-export function writeIndexAttempts(sql: Sql, attempts: number): void {
-  write(sql, 'index_attempts', Uint8Array.of(attempts))
-}
-
 export function readCompact(sql: Sql): CompactState {
   const data = read(sql, 'compact')
   if (data === null) {

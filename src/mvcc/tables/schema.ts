@@ -12,7 +12,9 @@ import { createLiveIndex } from './live-index.ts'
 import { readFormat, writeFormat } from './meta.ts'
 
 /** The encoding of the store's rows. This version reads no other. */
-export const STORE_FORMAT = 3
+export const STORE_FORMAT = 4
+/** The last format that Quorate 0.4.0 or earlier wrote. */
+const OBSOLETE_STORE_FORMAT = 3
 
 const OTHER_TABLES = [
   HISTORY_TABLE,
@@ -33,16 +35,19 @@ export const STORE_TABLES = [
   'auth_stage',
 ]
 
-/** Thrown if the database has an unsupported storage format. */
+/** Thrown if the database has a newer storage format. */
 export class StoreFormatError extends Error {
   constructor(format: number) {
     super(
-      format < STORE_FORMAT
-        ? `quorate: the data was written before the first release (store format ${format}): save a snapshot with the code that wrote it, and restore it into a new deployment`
-        : `quorate: the data was written by a newer version (store format ${format}, this version supports up to ${STORE_FORMAT}): deploy a newer version, because a finalized upgrade cannot be rolled back`,
+      `quorate: the data was written by a newer version (store format ${format}, this version supports up to ${STORE_FORMAT}): deploy a newer version, because a finalized upgrade cannot be rolled back`,
     )
     this.name = 'StoreFormatError'
   }
+}
+
+/** Reports whether the database has a store that must not be opened, because it is too old. */
+export function hasObsoleteTables(sql: Sql): boolean {
+  return hasTable(sql, 'mvcc_meta') && readFormat(sql) <= OBSOLETE_STORE_FORMAT
 }
 
 /**
@@ -58,7 +63,7 @@ export function openTables(sql: Sql): void {
     writeFormat(sql, STORE_FORMAT)
   }
   const format = readFormat(sql)
-  if (format !== STORE_FORMAT) throw new StoreFormatError(format)
+  if (format > STORE_FORMAT) throw new StoreFormatError(format)
 }
 
 /** Drops the tables, which must already be empty. This undoes `openTables`. */

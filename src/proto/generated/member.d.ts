@@ -243,10 +243,7 @@ export namespace quorate {
             ROLLBACK = 271,
 
             /** GET_SCHEMA value */
-            GET_SCHEMA = 280,
-
-            /** INCREMENT_TXN value */
-            INCREMENT_TXN = 300
+            GET_SCHEMA = 280
         }
 
         /**
@@ -1643,6 +1640,9 @@ export namespace quorate {
             /** Call requireLeader. */
             requireLeader: boolean;
 
+            /** Call minFormat. */
+            minFormat: number;
+
             /** Call token. */
             token: string;
 
@@ -1741,6 +1741,9 @@ export namespace quorate {
 
                 /** Call requireLeader */
                 requireLeader?: (boolean|null);
+
+                /** Call minFormat */
+                minFormat?: (number|null);
 
                 /** Call token */
                 token?: (string|null);
@@ -2258,9 +2261,6 @@ export namespace quorate {
             /** RestoredLeases overdueKeys. */
             overdueKeys: number;
 
-            /** RestoredLeases unfixed. */
-            unfixed: number;
-
             /**
              * Encodes the specified RestoredLeases message. Does not implicitly {@link quorate.member.RestoredLeases.verify|verify} messages.
              * @param message RestoredLeases message or plain object to encode
@@ -2287,9 +2287,6 @@ export namespace quorate {
 
                 /** RestoredLeases overdueKeys */
                 overdueKeys?: (number|null);
-
-                /** RestoredLeases unfixed */
-                unfixed?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -5673,9 +5670,6 @@ export namespace quorate {
             /** FormatStatus safeMode. */
             safeMode: boolean;
 
-            /** FormatStatus indexCost. */
-            indexCost?: (quorate.member.IndexCost.$Properties|null);
-
             /**
              * Encodes the specified FormatStatus message. Does not implicitly {@link quorate.member.FormatStatus.verify|verify} messages.
              * @param message FormatStatus message or plain object to encode
@@ -5715,84 +5709,12 @@ export namespace quorate {
                 /** FormatStatus safeMode */
                 safeMode?: (boolean|null);
 
-                /** FormatStatus indexCost */
-                indexCost?: (quorate.member.IndexCost.$Properties|null);
-
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a FormatStatus. */
             type $Shape = quorate.member.FormatStatus.$Properties;
-        }
-
-        /**
-         * Properties of an IndexCost.
-         * @deprecated Use quorate.member.IndexCost.$Properties instead.
-         */
-        interface IIndexCost extends quorate.member.IndexCost.$Properties {
-        }
-
-        /** Represents an IndexCost. */
-        class IndexCost {
-
-            /**
-             * Constructs a new IndexCost.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: quorate.member.IndexCost.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** IndexCost maxRowsRead. */
-            maxRowsRead: (number|Long);
-
-            /** IndexCost rowsWritten. */
-            rowsWritten: (number|Long);
-
-            /** IndexCost bytes. */
-            bytes: (number|Long);
-
-            /**
-             * Encodes the specified IndexCost message. Does not implicitly {@link quorate.member.IndexCost.verify|verify} messages.
-             * @param message IndexCost message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: quorate.member.IndexCost.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an IndexCost message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {quorate.member.IndexCost & quorate.member.IndexCost.$Shape} IndexCost
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.IndexCost & quorate.member.IndexCost.$Shape;
-        }
-
-        namespace IndexCost {
-
-            /** Properties of an IndexCost. */
-            interface $Properties {
-
-                /** IndexCost maxRowsRead */
-                maxRowsRead?: (number|Long|null);
-
-                /** IndexCost rowsWritten */
-                rowsWritten?: (number|Long|null);
-
-                /** IndexCost bytes */
-                bytes?: (number|Long|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of an IndexCost. */
-            type $Shape = quorate.member.IndexCost.$Properties;
         }
 
         /**

@@ -109,7 +109,6 @@ export const quorate = $root.quorate = (() => {
          * @property {number} HISTORY=270 HISTORY value
          * @property {number} ROLLBACK=271 ROLLBACK value
          * @property {number} GET_SCHEMA=280 GET_SCHEMA value
-         * @property {number} INCREMENT_TXN=300 INCREMENT_TXN value
          */
         member.Method = (function() {
             const valuesById = $Object.create(null), values = $Object.create(valuesById);
@@ -191,7 +190,6 @@ export const quorate = $root.quorate = (() => {
             values[valuesById[270] = "HISTORY"] = 270;
             values[valuesById[271] = "ROLLBACK"] = 271;
             values[valuesById[280] = "GET_SCHEMA"] = 280;
-            values[valuesById[300] = "INCREMENT_TXN"] = 300;
             return values;
         })();
 
@@ -3771,6 +3769,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|null} [timeoutMs] Call timeoutMs
              * @property {number|Long|null} [minRevision] Call minRevision
              * @property {boolean|null} [requireLeader] Call requireLeader
+             * @property {number|null} [minFormat] Call minFormat
              * @property {string|null} [token] Call token
              * @property {quorate.member.Verified.$Properties|null} [verified] Call verified
              * @property {boolean|null} [authRequired] Call authRequired
@@ -3896,6 +3895,14 @@ export const quorate = $root.quorate = (() => {
              * @instance
              */
             Call.prototype.requireLeader = false;
+
+            /**
+             * Call minFormat.
+             * @member {number} minFormat
+             * @memberof quorate.member.Call
+             * @instance
+             */
+            Call.prototype.minFormat = 0;
 
             /**
              * Call token.
@@ -4047,6 +4054,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.minRevision);
                 if (message.requireLeader != null && $Object.hasOwnProperty.call(message, "requireLeader") && message.requireLeader !== false)
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.requireLeader);
+                if (message.minFormat != null && $Object.hasOwnProperty.call(message, "minFormat") && message.minFormat !== 0)
+                    writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.minFormat);
                 if (message.token != null && $Object.hasOwnProperty.call(message, "token") && message.token !== "")
                     writer.uint32(/* id 20, wireType 2 =*/162).string(message.token);
                 if (message.verified != null && $Object.hasOwnProperty.call(message, "verified"))
@@ -4215,6 +4224,15 @@ export const quorate = $root.quorate = (() => {
                                 message.requireLeader = value;
                             else
                                 delete message.requireLeader;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.minFormat = value;
+                            else
+                                delete message.minFormat;
                             continue;
                         }
                     case 20: {
@@ -5577,7 +5595,6 @@ export const quorate = $root.quorate = (() => {
              * Properties of a RestoredLeases.
              * @typedef {Object} quorate.member.RestoredLeases.$Properties
              * @property {number|null} [overdueKeys] RestoredLeases overdueKeys
-             * @property {number|null} [unfixed] RestoredLeases unfixed
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -5618,14 +5635,6 @@ export const quorate = $root.quorate = (() => {
             RestoredLeases.prototype.overdueKeys = 0;
 
             /**
-             * RestoredLeases unfixed.
-             * @member {number} unfixed
-             * @memberof quorate.member.RestoredLeases
-             * @instance
-             */
-            RestoredLeases.prototype.unfixed = 0;
-
-            /**
              * Encodes the specified RestoredLeases message. Does not implicitly {@link quorate.member.RestoredLeases.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.RestoredLeases
@@ -5643,8 +5652,6 @@ export const quorate = $root.quorate = (() => {
                     throw $Error("max depth exceeded");
                 if (message.overdueKeys != null && $Object.hasOwnProperty.call(message, "overdueKeys") && message.overdueKeys !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.overdueKeys);
-                if (message.unfixed != null && $Object.hasOwnProperty.call(message, "unfixed") && message.unfixed !== 0)
-                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.unfixed);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -5696,15 +5703,6 @@ export const quorate = $root.quorate = (() => {
                                 message.overdueKeys = value;
                             else
                                 delete message.overdueKeys;
-                            continue;
-                        }
-                    case 2: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.uint32())
-                                message.unfixed = value;
-                            else
-                                delete message.unfixed;
                             continue;
                         }
                     }
@@ -14735,7 +14733,6 @@ export const quorate = $root.quorate = (() => {
              * @property {string|null} [release] FormatStatus release
              * @property {quorate.member.MemberAddresses.$Properties|null} [addresses] FormatStatus addresses
              * @property {boolean|null} [safeMode] FormatStatus safeMode
-             * @property {quorate.member.IndexCost.$Properties|null} [indexCost] FormatStatus indexCost
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -14808,14 +14805,6 @@ export const quorate = $root.quorate = (() => {
             FormatStatus.prototype.safeMode = false;
 
             /**
-             * FormatStatus indexCost.
-             * @member {quorate.member.IndexCost.$Properties|null|undefined} indexCost
-             * @memberof quorate.member.FormatStatus
-             * @instance
-             */
-            FormatStatus.prototype.indexCost = null;
-
-            /**
              * Encodes the specified FormatStatus message. Does not implicitly {@link quorate.member.FormatStatus.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.FormatStatus
@@ -14841,8 +14830,6 @@ export const quorate = $root.quorate = (() => {
                     $root.quorate.member.MemberAddresses.encode(message.addresses, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                 if (message.safeMode != null && $Object.hasOwnProperty.call(message, "safeMode") && message.safeMode !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.safeMode);
-                if (message.indexCost != null && $Object.hasOwnProperty.call(message, "indexCost"))
-                    $root.quorate.member.IndexCost.encode(message.indexCost, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14929,12 +14916,6 @@ export const quorate = $root.quorate = (() => {
                                 delete message.safeMode;
                             continue;
                         }
-                    case 6: {
-                            if (wireType !== 2)
-                                break;
-                            message.indexCost = $root.quorate.member.IndexCost.decode(reader, reader.size(), $undefined, _depth + 1, message.indexCost);
-                            continue;
-                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -14953,182 +14934,6 @@ export const quorate = $root.quorate = (() => {
             };
 
             return FormatStatus;
-        })();
-
-        member.IndexCost = (function() {
-
-            /**
-             * Properties of an IndexCost.
-             * @typedef {Object} quorate.member.IndexCost.$Properties
-             * @property {number|Long|null} [maxRowsRead] IndexCost maxRowsRead
-             * @property {number|Long|null} [rowsWritten] IndexCost rowsWritten
-             * @property {number|Long|null} [bytes] IndexCost bytes
-             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
-             */
-
-            /**
-             * Properties of an IndexCost.
-             * @memberof quorate.member
-             * @interface IIndexCost
-             * @augments quorate.member.IndexCost.$Properties
-             * @deprecated Use quorate.member.IndexCost.$Properties instead.
-             */
-
-            /**
-             * Shape of an IndexCost.
-             * @typedef {quorate.member.IndexCost.$Properties} quorate.member.IndexCost.$Shape
-             */
-
-            /**
-             * Constructs a new IndexCost.
-             * @memberof quorate.member
-             * @classdesc Represents an IndexCost.
-             * @constructor
-             * @param {quorate.member.IndexCost.$Properties=} [properties] Properties to set
-             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
-             */
-            const IndexCost = function (properties) {
-                if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * IndexCost maxRowsRead.
-             * @member {number|Long} maxRowsRead
-             * @memberof quorate.member.IndexCost
-             * @instance
-             */
-            IndexCost.prototype.maxRowsRead = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * IndexCost rowsWritten.
-             * @member {number|Long} rowsWritten
-             * @memberof quorate.member.IndexCost
-             * @instance
-             */
-            IndexCost.prototype.rowsWritten = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * IndexCost bytes.
-             * @member {number|Long} bytes
-             * @memberof quorate.member.IndexCost
-             * @instance
-             */
-            IndexCost.prototype.bytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Encodes the specified IndexCost message. Does not implicitly {@link quorate.member.IndexCost.verify|verify} messages.
-             * @function encode
-             * @memberof quorate.member.IndexCost
-             * @static
-             * @param {quorate.member.IndexCost.$Properties} message IndexCost message or plain object to encode
-             * @param {$protobuf.Writer} [writer] Writer to encode to
-             * @returns {$protobuf.Writer} Writer
-             */
-            IndexCost.encode = function (message, writer, _depth) {
-                if (!writer)
-                    writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.maxRowsRead != null && $Object.hasOwnProperty.call(message, "maxRowsRead") && (typeof message.maxRowsRead === "object" ? message.maxRowsRead.low || message.maxRowsRead.high : message.maxRowsRead !== 0))
-                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.maxRowsRead);
-                if (message.rowsWritten != null && $Object.hasOwnProperty.call(message, "rowsWritten") && (typeof message.rowsWritten === "object" ? message.rowsWritten.low || message.rowsWritten.high : message.rowsWritten !== 0))
-                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.rowsWritten);
-                if (message.bytes != null && $Object.hasOwnProperty.call(message, "bytes") && (typeof message.bytes === "object" ? message.bytes.low || message.bytes.high : message.bytes !== 0))
-                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.bytes);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
-                return writer;
-            };
-
-            /**
-             * Decodes an IndexCost message from the specified reader or buffer.
-             * @function decode
-             * @memberof quorate.member.IndexCost
-             * @static
-             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
-             * @param {number} [length] Message length if known beforehand
-             * @returns {quorate.member.IndexCost & quorate.member.IndexCost.$Shape} IndexCost
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            IndexCost.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
-                let end, message, value;
-                if (length === $undefined)
-                    end = reader.len;
-                else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
-                    length = reader.len;
-                    reader.len = end;
-                }
-                message = _target || new $root.quorate.member.IndexCost();
-                while (reader.pos < end) {
-                    let start = reader.pos;
-                    let tag = reader.tag();
-                    if (tag === _end) {
-                        _end = $undefined;
-                        break;
-                    }
-                    let wireType = tag & 7;
-                    switch (tag >>>= 3) {
-                    case 1: {
-                            if (wireType !== 0)
-                                break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                                message.maxRowsRead = value;
-                            else
-                                delete message.maxRowsRead;
-                            continue;
-                        }
-                    case 2: {
-                            if (wireType !== 0)
-                                break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                                message.rowsWritten = value;
-                            else
-                                delete message.rowsWritten;
-                            continue;
-                        }
-                    case 3: {
-                            if (wireType !== 0)
-                                break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                                message.bytes = value;
-                            else
-                                delete message.bytes;
-                            continue;
-                        }
-                    }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
-                }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
-                return message;
-            };
-
-            return IndexCost;
         })();
 
         member.FormatChange = (function() {

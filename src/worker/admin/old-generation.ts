@@ -7,6 +7,7 @@ import { MAX_CLUSTERS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
 import { clusterId } from '../../types.ts'
+import { OLDEST_FORMAT } from '../../version.ts'
 import type { RequestScope } from '../context/context.ts'
 import { Method } from '../context/contract.ts'
 import { bodyOrThrow, edgeCall } from '../service/members.ts'
@@ -129,7 +130,7 @@ export class Survey {
 
   /** The cluster's format, or the oldest format if no member knows it. */
   get format(): number {
-    return Math.max(1, ...this.#current.map(({ format }) => format))
+    return Math.max(OLDEST_FORMAT, ...this.#current.map(({ format }) => format))
   }
 
   /** The longest cache lifetime that a member reports, or null if none was set. */

@@ -220,11 +220,7 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
 }
 
 function leaseWarnings(leases: Uint8Array): string[] {
-  const { overdueKeys, unfixed } = quorate.member.RestoredLeases.decode(leases)
-  if (unfixed > 0)
-    return [
-      `this cluster's format has no fixed leases, so ${unfixed} of the backup's leases lost the deadline and restarted with the full TTL. To keep deadlines, run "quorate upgrade finalize" and restore again`,
-    ]
+  const { overdueKeys } = quorate.member.RestoredLeases.decode(leases)
   return overdueKeys > 0
     ? [`${overdueKeys} of the backup's keys will expire now, because the TTL has passed`]
     : []

@@ -141,11 +141,7 @@ function upgradeToJSON(cluster: string, { format, target, members }: Upgrade): o
 
 function memberToJSON({ name, status }: MemberReport): object {
   if (status instanceof EtcdError) return { name, error: status.message }
-  const member = { name, release: status.release, max_format: status.maxFormat }
-  if (!status.indexCost) return member
-  const { maxRowsRead, rowsWritten, bytes } = status.indexCost
-  const rows = { max_rows_read: toNumber(maxRowsRead), rows_written: toNumber(rowsWritten) }
-  return { ...member, index_cost: { ...rows, bytes: toNumber(bytes) } }
+  return { name, release: status.release, max_format: status.maxFormat }
 }
 
 /**

@@ -172,7 +172,6 @@ class PrefixChecker {
       case Method.DELETE_RANGE:
         return this.#checkOp(decodeDeleteRange(body))
       case Method.TXN:
-      case Method.INCREMENT_TXN:
         return this.#checkOp(decodeTxn(body))
       case Method.HISTORY:
         this.checkRange(decodeHistory(body))

@@ -60,6 +60,8 @@ export interface ClientCall {
   readonly clientAssignedId?: boolean
   /** See `Call.is_admission` in member.proto. */
   readonly isAdmission?: boolean
+  /** See `Call.min_format` in member.proto. */
+  readonly minFormat?: number
   /** Whether an earlier call may have sent the same request ID. */
   readonly retry?: boolean
   /**

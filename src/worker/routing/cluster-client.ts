@@ -286,6 +286,7 @@ async function findLocation(
       body: found,
     } = await client.call({ method, body, timeoutMs, minRevision: 0 })
     if (reason === 'overloaded') return Errors.overloaded()
+    if (reason === 'obsoleteData') return Errors.obsoleteData()
     if (code)
       return new EtcdError(
         code as Code,

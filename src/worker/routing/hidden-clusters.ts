@@ -102,6 +102,7 @@ async function findWithoutQuorum(
     if (outcome.kind !== 'responded') return 'next'
     const { code, message, reason, body: found } = outcome.response
     if (reason === 'clusterReplacing') return { kind: 'final', value: Errors.clusterReplacing() }
+    if (reason === 'obsoleteData') return { kind: 'final', value: Errors.obsoleteData() }
     if (code) {
       lastError = message ?? ''
       return 'next'

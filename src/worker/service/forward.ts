@@ -1,6 +1,5 @@
 /** RPCs that a member implements. The edge validates, audits and forwards them. */
 
-import { Code, Errors } from '../../errors/index.ts'
 import { decode, encode } from '../../etcd/codec.ts'
 import type { Rpc, RpcName } from '../../etcd/generated/rpcs.ts'
 import {
@@ -12,7 +11,6 @@ import {
   checkRollback,
   checkTxn,
 } from '../../etcd/rpcs.ts'
-import { incrementsOf } from '../../mvcc/model/validate.ts'
 import type { CallContext } from '../context/context.ts'
 import { type CallResponse, type MemberClient, Method } from '../context/contract.ts'
 import {
@@ -37,6 +35,7 @@ const CHECKS: Readonly<Partial<Record<RpcName, (request: Uint8Array) => void>>> 
   Range: checkRange,
   Put: checkPut,
   DeleteRange: checkDeleteRange,
+  Txn: checkTxn,
   History: checkHistory,
   Rollback: checkRollback,
   UserAdd: checkUserAdd,
@@ -65,28 +64,13 @@ export async function forward(
   context: CallContext<AuthEnv>,
   encoding: ResponseEncoding,
 ): Promise<EncodedResponse> {
-  if (method !== Method.TXN) validate(rpc, request)
+  validate(rpc, request)
   const { options, memory, account } = context
   const client = context.ports.client(context.target, context)
-  const response = await (method === Method.TXN
-    ? callTxn(request, client, context)
-    : auditAndCall(rpc, method, request, client, context))
+  const response = await auditAndCall(rpc, method, request, client, context)
   if (rpc.name === 'UserDelete' && responseError(response) === null) onUserDeleted(request, context)
   const isCallerWaiting = (): boolean => !context.signal?.aborted
   return respond(rpc, response, { client, options, memory, account, isCallerWaiting }, encoding)
-}
-
-/** Validates a transaction and sends it to a member. */
-async function callTxn(
-  request: Uint8Array,
-  client: MemberClient,
-  { options }: CallContext,
-): Promise<CallResponse> {
-  const method = incrementsOf(checkTxn(request)).length > 0 ? Method.INCREMENT_TXN : Method.TXN
-  const call = buildCall(method, request, true, options)
-  const response = await callMember(client, call, options.ownTimeout)
-  if (response.code !== Code.Unimplemented) return response
-  return { ...response, ...Errors.upgradeNotFinalized().fields }
 }
 
 /** Runs an increment as a transaction with one operation. */
@@ -95,8 +79,12 @@ export async function increment(
   { context }: RunningCall,
 ): Promise<UnaryResponse> {
   const success = [{ quorateIncrement: decode('IncrementRequest', request) }]
+  const txn = encode('TxnRequest', { success })
+  checkTxn(txn)
+  const { options } = context
   const client = context.ports.client(context.target, context)
-  const response = await callTxn(encode('TxnRequest', { success }), client, context)
+  const call = buildCall(Method.TXN, txn, true, options)
+  const response = await callMember(client, call, options.ownTimeout)
   const { header, responses } = decode('TxnResponse', bodyOrThrow(response))
   return { message: encode('IncrementResponse', { ...responses[0]?.quorateIncrement, header }) }
 }

@@ -1,7 +1,7 @@
 /** `npm start` and its data directory: locking, validation, and starts that fail. */
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { closeSync, mkdirSync, writeFileSync } from 'node:fs'
+import { closeSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect } from 'vitest'
@@ -76,15 +76,16 @@ describe.concurrent('data directory', () => {
     expect(started.output()).toContain('belongs to another version of Quorate: its format is 99')
   })
 
-  test('explains how to convert a directory from a prerelease version', async ({ dir }) => {
-    writeFileSync(
-      join(dir, 'quorate.json'),
-      '{"format":1,"founders":[{"name":"m1","region":"weur"}]}',
-    )
-    const started = startStub(dir)
-    expect(await started.exited).not.toBe(0)
-    expect(started.output()).toContain('rename "founders" to "initialMembers" in quorate.json')
-  })
+  test.for([1, 2, 3])(
+    'rejects the obsolete format %i, and adds no file',
+    async (format, { dir }) => {
+      writeFileSync(join(dir, 'quorate.json'), JSON.stringify({ format }))
+      const started = startStub(dir)
+      expect(await started.exited).toBe(1)
+      expect(started.output()).toContain('was written by Quorate 0.4.0 or earlier')
+      expect(readdirSync(dir)).toEqual(['quorate.json'])
+    },
+  )
 
   test('rejects a directory with unrelated files', async ({ dir }) => {
     mkdirSync(join(dir, 'photos'))

@@ -112,7 +112,7 @@ describe.concurrent('when files cannot be written, as on a full disk,', () => {
     writeFileSync(join(dir, 'run'), '')
     writeFileSync(
       join(dir, 'quorate.json'),
-      '{"format":1,"initialMembers":[{"name":"m1","region":"weur"}]}',
+      '{"format":4,"initialMembers":[{"name":"m1","region":"weur"}]}',
     )
     const started = startStub(dir)
     expect(await started.exited).toBe(1)

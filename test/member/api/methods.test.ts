@@ -16,7 +16,6 @@ const WITHOUT_HANDLER = [
   'CONFIRM_REMOVAL',
   'EXPIRE_REMOVAL',
   // The dispatcher turns it into TXN.
-  'INCREMENT_TXN',
 ]
 
 test('every client-facing method has a handler', () => {

@@ -92,6 +92,13 @@ test('the condition of a rollback affects the request ID', () => {
   expect(new Set(ids).size).toBe(3)
 })
 
+test('a fixed lease has another request ID than an ordinary one', () => {
+  const [fixed, ordinary] = [true, false].map((quorateFixed) =>
+    idOf(['LEASE_GRANT', etcd.LeaseGrantRequest, { TTL: 60, quorateFixed }]),
+  )
+  expect(fixed).not.toBe(ordinary)
+})
+
 // Never update these values. If an ID changes, a retry during an upgrade is applied twice.
 test('request IDs are the same in every release', () => {
   const ids = REQUESTS.map((request) => `${idOf(request)} ${request[0]}`)

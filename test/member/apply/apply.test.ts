@@ -7,14 +7,11 @@ import { expect, onTestFinished, test } from 'vitest'
 import { AuthResult } from '../../../src/auth/index.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../../src/limits.ts'
 import { permitsRequest } from '../../../src/member/access/permissions.ts'
-import { findLiveIndex } from '../../../src/mvcc/tables/live-index.ts'
-import { writeIndexAttempts } from '../../../src/mvcc/tables/meta.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { authRevision, type LeaseId } from '../../../src/types.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { latin1Bytes as bytes } from '../../harness/encoding.ts'
-import type { ClusterMember } from '../../harness/member.ts'
-import { call, deleteOp, manyPuts, putOp } from '../../harness/requests.ts'
+import { call, manyPuts, putOp } from '../../harness/requests.ts'
 import { grant, put, txn } from '../../mvcc/requests.ts'
 import { TestDb } from '../../mvcc/test-db.ts'
 import { etcd } from '../../proto/generated/etcd.js'
@@ -22,39 +19,6 @@ import { etcd } from '../../proto/generated/etcd.js'
 const { Method } = quorate.member
 const many = <T>(n: number, create: (i: number) => T): T[] =>
   Array.from({ length: n }, (_, i) => create(i))
-
-/** Counts the member's transactions during `run`. */
-function countTurns(m1: ClusterMember, run: () => void): number {
-  const sql = m1.disk
-  const { transaction } = sql
-  let turns = 0
-  sql.transaction = (fn) => {
-    turns++
-    return transaction.call(sql, fn) as ReturnType<typeof fn>
-  }
-  run()
-  return turns
-}
-
-test('without the live index, deletes of already deleted keys are applied in slices', () => {
-  const cluster = Cluster.single()
-  const { m1 } = cluster
-  m1.evict()
-  m1.disk.run(`DROP INDEX ${findLiveIndex(m1.disk)}`)
-  writeIndexAttempts(m1.disk, 2)
-  for (let n = 0; n < 10; n++) m1.call(manyPuts(100, (i) => `k${n}/${i}`))
-  m1.del('k', { rangeEnd: 'l' })
-  cluster.run(100)
-  const deletion = call(Method.TXN, etcd.TxnRequest, {
-    success: many(128, () => deleteOp('k', 'l')),
-  })
-  const turns = countTurns(m1, () => {
-    const pending = many(5, () => m1.send(deletion))
-    cluster.run(5000)
-    expect(pending.filter(({ response }) => response)).toHaveLength(5)
-  })
-  expect(turns).toBeGreaterThan(100)
-})
 
 test('a lease is checked once for all the puts of a transaction', () => {
   const lease = 7n as LeaseId

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest'
-import { decodeEntry } from '../../../src/member/storage/log-entry.ts'
+import { encode } from '../../../src/etcd/codec.ts'
 import { messageToWire, raftMessage } from '../../../src/member/storage/peer-codec.ts'
 import { encodeSnapshotHeader, SNAPSHOT_FORMAT } from '../../../src/mvcc/index.ts'
 import { STORE_FORMAT } from '../../../src/mvcc/tables/schema.ts'
@@ -7,9 +7,12 @@ import { quorate } from '../../../src/proto/generated/member.js'
 import { quorate as storage } from '../../../src/proto/generated/storage.js'
 import { EntryType, MessageType } from '../../../src/raft/index.ts'
 import { logIndex } from '../../../src/types.ts'
+import { OLDEST_FORMAT } from '../../../src/version.ts'
 import { Cluster, type Config } from '../../harness/cluster.ts'
+import { bytes } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { setStoredFormats } from '../../harness/stored-formats.ts'
+
+const [OLD, NEW, NEWER] = [OLDEST_FORMAT, OLDEST_FORMAT + 1, OLDEST_FORMAT + 2]
 
 const clusters: Cluster[] = []
 afterEach(() => {
@@ -23,7 +26,7 @@ type MaxFormats = Record<string, number>
 
 function createCluster(maxFormats: MaxFormats, config: Config = {}): Cluster {
   const cluster = Cluster.alwaysAwake(5, (name) => ({
-    maxFormat: maxFormats[name] ?? 6,
+    maxFormat: maxFormats[name] ?? OLD,
     ...config,
   }))
   clusters.push(cluster)
@@ -83,10 +86,10 @@ function entryFormats({ liveEngine: { log } }: ClusterMember): number[] {
 
 describe('the cluster format', () => {
   test('starts at the highest format that all initial members support', () => {
-    const { m1 } = createCluster({ ...allAt(8), m2: 7 })
+    const { m1 } = createCluster({ ...allAt(NEWER), m2: NEW })
     m1.put('a')
-    expect(m1.engine?.flags.format).toBe(7)
-    expect(entryFormats(m1)[0]).toBe(7)
+    expect(m1.engine?.flags.format).toBe(NEW)
+    expect(entryFormats(m1)[0]).toBe(NEW)
   })
 
   /** Bootstraps a cluster with m1 and m2 only: m3 goes down before it is introduced. */
@@ -94,7 +97,7 @@ describe('the cluster format', () => {
     const cluster = new Cluster({
       created: false,
       alwaysAwake: true,
-      config: (name) => ({ maxFormat: maxFormats[name] ?? 6 }),
+      config: (name) => ({ maxFormat: maxFormats[name] ?? OLD }),
     })
     clusters.push(cluster)
     const { m1, m3 } = cluster
@@ -108,70 +111,37 @@ describe('the cluster format', () => {
   }
 
   test('of the first log entries is the same on an initial member that joins late', () => {
-    const maxFormats = allAt(7)
+    const maxFormats = allAt(NEW)
     const cluster = withLateInitialMember(maxFormats)
     const { m1, m2, m3 } = cluster
-    Object.assign(maxFormats, allAt(8))
+    Object.assign(maxFormats, allAt(NEWER))
     for (const member of [m1, m2]) member.evict()
     m3.start()
     m1.put('b')
-    m1.call(raiseFormat(8))
-    waitForFormat(cluster, 8)
+    m1.call(raiseFormat(NEWER))
+    waitForFormat(cluster, NEWER)
     m3.put('c')
     expect(entryFormats(m3)).toEqual(entryFormats(m1))
-    expect(entryFormats(m3)[0]).toBe(7)
-    expect(cluster.members.map((m) => m.engine?.identity.format)).toEqual([7, 7, 7])
+    expect(entryFormats(m3)[0]).toBe(NEW)
+    expect(cluster.members.map((m) => m.engine?.identity.format)).toEqual([NEW, NEW, NEW])
   })
 
-  test('reaches a late initial member in a snapshot if the log starts in format 5', () => {
-    const cluster = withLateInitialMember(allAt(6))
-    const { m1, m2, m3 } = cluster
-    cluster.run(1000)
-    for (const member of [m1, m2]) setStoredFormats(member, { first: 5, current: 6 })
-    m3.start()
-    m1.put('b')
-    waitForFormat(cluster, 6)
-    expect([m3.liveEngine.identity.format, m3.has('a'), m3.aborts]).toEqual([5, true, []])
-  })
-
-  test('reaches a member that restarts while it joins a cluster that started in format 5', () => {
-    const cluster = createCluster(allAt(6))
+  test('of a snapshot is rejected if it is too new', () => {
+    const cluster = createCluster(allAt(OLD))
     cluster.m1.put('a')
-    cluster.run(1000)
-    for (const member of cluster.members) setStoredFormats(member, { first: 5, current: 6 })
-    cluster.m1.put('b')
-    cluster.run(10_000)
-    cluster.afterEvent = (member) => {
-      if (member.engine?.flags.format === 5) member.partition()
-    }
-    cluster.add('m4', { learner: true })
-    cluster.run(1000)
-    const { m4 } = cluster
-    m4.restart()
-    cluster.run(1000)
-    expect(formats(cluster)).toEqual([6, 6, 6, 5])
-    cluster.afterEvent = () => {}
-    m4.heal()
-    waitForFormat(cluster, 6)
-    expect(m4.has('a')).toBe(true)
-  })
-
-  test.each([5, 7])('of a snapshot is rejected if it is %i and the member supports 6', (format) => {
-    const cluster = createCluster(allAt(6))
-    cluster.m1.put('a')
-    expect(offer(cluster, { flags: { format } }).rejection).toBe('unsupported format')
+    expect(offer(cluster, { flags: { format: NEW } }).rejection).toBe('unsupported format')
   })
 
   test('keeps an initial member with older code uninitialized until it is upgraded', () => {
-    const maxFormats = allAt(7)
+    const maxFormats = allAt(NEW)
     const cluster = withLateInitialMember(maxFormats)
     const { m1, m3 } = cluster
-    maxFormats.m3 = 6
+    maxFormats.m3 = OLD
     m3.start()
     m1.put('b')
     cluster.run(10_000)
     expect(m3.inspection?.uninitialized ?? true).toBe(true)
-    deploy(m3, maxFormats, 7)
+    deploy(m3, maxFormats, NEW)
     m1.put('c')
     cluster.run(10_000)
     m3.put('d')
@@ -179,69 +149,69 @@ describe('the cluster format', () => {
   })
 
   test('stays the same after all members are upgraded, until it is raised', () => {
-    const maxFormats = { ...allAt(7), m2: 6 }
+    const maxFormats = { ...allAt(NEW), m2: OLD }
     const cluster = createCluster(maxFormats)
     const { m1, m2, m3 } = cluster
     m1.put('a')
     cluster.run(10_000)
-    expect(formats(cluster)).toEqual([6, 6, 6])
-    deploy(m2, maxFormats, 7)
+    expect(formats(cluster)).toEqual([OLD, OLD, OLD])
+    deploy(m2, maxFormats, NEW)
     m2.put('b')
     cluster.run(20_000)
-    expect(formats(cluster)).toEqual([6, 6, 6])
-    cluster.follower.call(raiseFormat(7))
-    waitForFormat(cluster, 7)
+    expect(formats(cluster)).toEqual([OLD, OLD, OLD])
+    cluster.follower.call(raiseFormat(NEW))
+    waitForFormat(cluster, NEW)
     m2.put('c')
     m3.put('d')
     const versions = entryFormats(m1)
-    expect(versions.slice(-2)).toEqual([7, 7])
-    expect(versions.slice(0, 2)).toEqual([6, 6])
-    for (const format of [6, 7]) m1.call(raiseFormat(format))
+    expect(versions.slice(-2)).toEqual([NEW, NEW])
+    expect(versions.slice(0, 2)).toEqual([OLD, OLD])
+    for (const format of [OLD, NEW]) m1.call(raiseFormat(format))
     cluster.run(20_000)
     expect(entryFormats(m1)).toEqual(versions)
   })
 
   test('is not raised by a member that does not support the new one', () => {
-    const cluster = createCluster({ ...allAt(8), m2: 7 })
-    expect(cluster.m2.tryCall(raiseFormat(8))).toMatchObject({
+    const cluster = createCluster({ ...allAt(NEWER), m2: NEW })
+    expect(cluster.m2.tryCall(raiseFormat(NEWER))).toMatchObject({
       reason: 'upgradeIncomplete',
-      message: expect.stringContaining('member m2 supports formats only up to 7'),
+      message: expect.stringContaining(`member m2 supports formats only up to ${NEW}`),
     })
     cluster.run(5000)
-    expect(formats(cluster)).toEqual([7, 7, 7])
+    expect(formats(cluster)).toEqual([NEW, NEW, NEW])
   })
 
   test('stops a member that was rolled back with a clear error, while the others continue', () => {
-    const maxFormats = allAt(7)
+    const maxFormats = allAt(NEW)
     const cluster = createCluster(maxFormats)
-    waitForFormat(cluster, 7)
+    waitForFormat(cluster, NEW)
     const [old, other] = cluster.bothFollowers
-    deploy(old, maxFormats, 6)
+    deploy(old, maxFormats, OLD)
     other.put('a')
     cluster.until(() => old.incarnation !== null && old.incarnation.member.rejection !== null)
     const { rejection } = old.incarnation?.member ?? {}
     expect(rejection?.message).toBe(
-      "quorate: this member's data has format 7, but this version supports only up to 6: deploy a newer version",
+      `quorate: this member's data has format ${NEW}, but this version supports only up to ${OLD}: deploy a newer version`,
     )
     expect(rejection?.code).toBe(14)
-    deploy(old, maxFormats, 7)
+    deploy(old, maxFormats, NEW)
     old.put('b')
-    expect(formats(cluster)).toEqual([7, 7, 7])
+    expect(formats(cluster)).toEqual([NEW, NEW, NEW])
   })
 
   test('stops old code that learns of a newer format from the log', () => {
-    const maxFormats = allAt(6)
+    const maxFormats = allAt(OLD)
     const cluster = createCluster(maxFormats)
     const [old, other] = cluster.bothFollowers
-    Object.assign(maxFormats, allAt(7))
+    Object.assign(maxFormats, allAt(NEW))
     cluster.evict()
     // The member advertises the new format, and is partitioned before it learns the result.
     other.put('a')
     old.partition()
     cluster.run(5000)
-    other.call(raiseFormat(7))
-    cluster.until(() => other.engine?.flags.format === 7)
-    deploy(old, maxFormats, 6)
+    other.call(raiseFormat(NEW))
+    cluster.until(() => other.engine?.flags.format === NEW)
+    deploy(old, maxFormats, OLD)
     const socket = old.watch({ create_request: { key: btoa('b') } })
     old.heal()
     other.put('b')
@@ -252,28 +222,57 @@ describe('the cluster format', () => {
     other.put('c')
     cluster.run(10_000)
     expect(old.node.incarnationCount).toBe(incarnationCount)
-    deploy(old, maxFormats, 7)
+    deploy(old, maxFormats, NEW)
     old.put('d')
-    expect(formats(cluster)).toEqual([7, 7, 7])
+    expect(formats(cluster)).toEqual([NEW, NEW, NEW])
   })
 
   test('does not keep leases from expiring if old code was running when the alarms fired', () => {
-    const maxFormats = allAt(7)
-    const cluster = new Cluster({ config: (name) => ({ maxFormat: maxFormats[name] ?? 6 }) })
+    const maxFormats = allAt(NEW)
+    const cluster = new Cluster({ config: (name) => ({ maxFormat: maxFormats[name] ?? OLD }) })
     clusters.push(cluster)
     cluster.m1.grant(7, 30)
     cluster.sleep()
-    for (const member of cluster.members) deploy(member, maxFormats, 6)
+    for (const member of cluster.members) deploy(member, maxFormats, OLD)
     cluster.run(60_000)
-    for (const member of cluster.members) deploy(member, maxFormats, 7)
+    for (const member of cluster.members) deploy(member, maxFormats, NEW)
     cluster.run(120_000)
     expect(cluster.m1.inspection?.shortLeases).toBe(0)
   })
 
   test('does not keep members awake', () => {
-    const cluster = createCluster({ ...allAt(7), m2: 6 }, { sleepAfterTicks: 10 })
+    const cluster = createCluster({ ...allAt(NEW), m2: OLD }, { sleepAfterTicks: 10 })
     cluster.m1.put('a')
     cluster.until(() => cluster.members.every((m) => m.engine?.asleep === true), 20_000)
+  })
+})
+
+describe('a call that needs a newer format', () => {
+  const body = encode('PutRequest', { key: bytes('gated') })
+  const gated = { method: Method.PUT, body, minFormat: NEW }
+
+  test('is rejected by old and new code, and is not proposed', () => {
+    const cluster = createCluster({ ...allAt(NEW), m2: OLD })
+    cluster.m1.put('a')
+    const reasons = cluster.members.map((member) => member.tryCall(gated)?.reason)
+    expect(reasons).toEqual(Array(3).fill('upgradeNotFinalized'))
+    expect(entryFormats(cluster.leader)).toEqual([OLD])
+  })
+
+  test('is served by a member that has not yet learned that the format was raised', () => {
+    const maxFormats = allAt(OLD)
+    const cluster = createCluster(maxFormats)
+    for (const member of cluster.members) deploy(member, maxFormats, NEW)
+    for (const member of cluster.members) member.put('a')
+    const { leader, follower } = cluster
+    follower.partition()
+    leader.call(raiseFormat(NEW))
+    const pending = follower.send(gated)
+    cluster.run(100)
+    expect(follower.liveEngine.flags.format).toBe(OLD)
+    follower.heal()
+    cluster.until(() => Boolean(pending.response))
+    expect(follower.has('gated')).toBe(true)
   })
 })
 
@@ -281,7 +280,7 @@ test.each([
   ['chunks', { format: SNAPSHOT_FORMAT + 1 }],
   ['rows', { format: SNAPSHOT_FORMAT, storeFormat: { version: STORE_FORMAT + 1 } }],
 ])('a snapshot with newer %s is rejected without restarting the receiver', (_, chunk) => {
-  const cluster = createCluster(allAt(6))
+  const cluster = createCluster(allAt(OLD))
   const { follower } = cluster
   cluster.m1.put('a')
   const { incarnationCount } = follower.node
@@ -305,10 +304,4 @@ test.each([
   follower.put('b')
   expect(follower.has('a')).toBe(true)
   expect(follower.node.incarnationCount).toBe(incarnationCount)
-})
-
-test('a log entry from format 4 is still decoded, and has no stamp', () => {
-  const put = Uint8Array.of(0x0a, 1, 65)
-  const entry = quorate.member.LogEntry.encode({ version: 4, requestId: new Uint8Array(16), put })
-  expect(decodeEntry(entry.finish(), 6)).toMatchObject({ request: { kind: 'put' }, stamp: null })
 })

@@ -141,7 +141,7 @@ test.each(['Off', 'off,default', '+replicas', 'default+voters'])('"%s" is invali
   expect(parseWarmClusters(setting)).toBeNull()
 })
 
-test('a restart ends it after one more alarm, as does a rollback to an earlier release', () => {
+test('a restart ends it after one more alarm', () => {
   const cluster = createCluster()
   staysWarm(cluster, cluster.m2)
   cluster.m2.evict()

@@ -27,9 +27,9 @@ function storedHex(sql: NodeSql, name: string): string | null {
   return row === null ? null : hexOf(blob(row[0]))
 }
 
-const MARKER = '080110071880d095ffbc3120f30328e0a499ffbc31'
-const COMPACTION = '0801120c80d095ffbc31c0ccabffbc311a03058507200428c0cbd8febc313080c9c1ffbc31'
-const CORRUPTION = '080110840718a092b4ffbc31'
+const MARKER = '080210071880d095ffbc3120f30328e0a499ffbc31'
+const COMPACTION = '0802120c80d095ffbc31c0ccabffbc311a03058507200428c0cbd8febc313080c9c1ffbc31'
+const CORRUPTION = '080210840718a092b4ffbc31'
 
 test('the lease sleep marker round-trips', () => {
   const sql = tableWith('lease rest', MARKER)
@@ -72,5 +72,5 @@ test.each([
   ['compaction', loadCompactionState],
   ['corruption', loadCorruptionState],
 ])('a %j row in a newer format is rejected', (name, load) => {
-  expect(() => load(tableWith(name, '0802'))).toThrow(NewerDataError)
+  expect(() => load(tableWith(name, '0803'))).toThrow(NewerDataError)
 })

@@ -400,7 +400,7 @@ describe("a tenant's admin", () => {
     const { d, name } = await tenant()
     expect(await hasRootPasswordHash(d, 'default')).toBe(false)
     expect(await hasRootPasswordHash(d, name)).toBe(false)
-    // Release 0.1.0 stored a hash in the default cluster.
+    // Changing the password stores a hash.
     const change = { name: 'root', password: PASSWORD }
     await d.ok('/v3/auth/user/changepw', change, await login(d, 'default'))
     expect(await hasRootPasswordHash(d, 'default')).toBe(true)

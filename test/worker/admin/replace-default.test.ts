@@ -9,7 +9,7 @@ import { OLDEST_FORMAT } from '../../../src/version.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { get, put } from '../../harness/requests.ts'
-import { setStoredFormats } from '../../harness/stored-formats.ts'
+import { setStorageFormat } from '../../harness/stored-formats.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
 import {
   Deployment,
@@ -258,11 +258,11 @@ describe('a restore with replace=true', () => {
     expect([flags.format, flags.maxFormat]).toEqual([OLDEST_FORMAT, OLDEST_FORMAT + 1])
   })
 
-  test('starts in a supported format if the old data is too old', async () => {
+  test('starts in a supported format if the old data is unreadable', async () => {
     const d = deploy({ QUORATE_ROOT_PASSWORD: PASSWORD })
     await d.ok('/clusters/default', {}, ADMIN)
     const file = await backUp(d, withToken(await d.login('root', PASSWORD)))
-    for (const member of d.cluster.members) setStoredFormats(member, { first: 5, current: 5 })
+    for (const member of d.cluster.members) setStorageFormat(member, 99)
     expect(await replace(d, file, '', ADMIN)).toMatchObject({ status: 200 })
     expect(d.cluster.object('default.1/m1').liveEngine.flags.format).toBe(OLDEST_FORMAT)
   })

@@ -1,7 +1,6 @@
 /** Fixed leases in a backup, restored on every route. */
 // @module-tag slow
 import { afterEach, expect, test } from 'vitest'
-import { FIXED_LEASE_FORMAT } from '../../../src/version.ts'
 import { forgetLocation } from '../../../src/worker/routing/cluster-locations.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import '../../harness/digest.ts'
@@ -15,7 +14,7 @@ afterEach(() => forgetLocation('default', null))
 const OVERDUE = ["2 of the backup's keys will expire now, because the TTL has passed"]
 
 /** Returns a new deployment, and a function that restores a backup that is 200 seconds old. */
-async function setUp(maxFormat: number, created = true) {
+async function setUp(created = true) {
   const source = new Deployment()
   for (const [ID, TTL, quorate_fixed, keys] of [
     [1, 100, true, ['k-overdue1', 'k-overdue2', 'k-permanent']],
@@ -28,11 +27,7 @@ async function setUp(maxFormat: number, created = true) {
   await source.ok('/v3/kv/put', { key: b64('k-permanent') })
   const body = await (await source.fetch('/snapshot')).arrayBuffer()
   forgetLocation('default', null)
-  const d = new Deployment(
-    {},
-    LOCAL_ORIGIN,
-    new Cluster({ created, seed: 2, config: () => ({ maxFormat }) }),
-  )
+  const d = new Deployment({}, LOCAL_ORIGIN, new Cluster({ created, seed: 2 }))
   d.cluster.run(200_000)
   const restore = async (path: string, headers = {}) =>
     ((await (await d.fetch(path, { method: 'POST', body, headers })).json()) as Json).warnings
@@ -44,7 +39,7 @@ test.each([
   ['a named cluster', `/clusters/${uniqueName()}`, ''],
   ['a replacement', '', '?replace=true'],
 ])('%s keeps the deadlines, and reports the overdue keys', async (_, path, query) => {
-  const { d, restore } = await setUp(FIXED_LEASE_FORMAT, path + query !== '')
+  const { d, restore } = await setUp(path + query !== '')
   expect(await restore(`${path}/restore${query}`)).toEqual(OVERDUE)
   d.cluster.run(5000)
   expect(await d.keys(path)).toEqual(['k-later', 'k-ordinary', 'k-permanent'])
@@ -53,22 +48,11 @@ test.each([
 })
 
 test('a retry reports the same number after the keys have expired', async () => {
-  const { d, restore } = await setUp(FIXED_LEASE_FORMAT)
+  const { d, restore } = await setUp()
   const path = `/clusters/${uniqueName()}/restore`
   const headers = { 'quorate-request-id': 'ab'.repeat(16) }
   await restore(path, headers)
   d.cluster.run(5000)
   for (const member of d.cluster.members) member.evict()
   expect(await restore(path, headers)).toEqual(OVERDUE)
-})
-
-test('an older format restarts fixed leases as ordinary ones, and says so', async () => {
-  const { d, restore } = await setUp(FIXED_LEASE_FORMAT - 1, false)
-  expect(await restore('/restore')).toEqual([
-    expect.stringContaining("2 of the backup's leases lost the deadline"),
-  ])
-  d.cluster.run(80_000)
-  expect(await d.keys('')).toHaveLength(5)
-  d.cluster.run(40_000)
-  expect(await d.keys('')).toEqual(['k-later', 'k-ordinary', 'k-permanent'])
 })

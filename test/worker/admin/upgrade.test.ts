@@ -1,7 +1,5 @@
 /** Upgrades, rollbacks and finalization through the admin API, with real members. */
 import '../../harness/digest.ts'
-import { readFileSync } from 'node:fs'
-import { transformSync } from 'esbuild'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { readFormat } from '../../../src/mvcc/tables/meta.ts'
 import { CLUSTER_FORMAT, FIRST_RELEASE_BY_FORMAT, QUORATE_VERSION } from '../../../src/version.ts'
@@ -9,7 +7,7 @@ import { Method } from '../../../src/worker/context/contract.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
-import { setStoredFormats } from '../../harness/stored-formats.ts'
+import { setStorageFormat } from '../../harness/stored-formats.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
 import { Deployment, type Json, LOCAL_ORIGIN, uniqueName } from '../deployment.ts'
 import type { Env } from '../fake.ts'
@@ -83,40 +81,14 @@ test('a deployment can be rolled back until it is finalized, and not afterward',
   expect(await d.errorMessage('/v3/kv/put', { key: b64('k3') })).toContain('deploy a newer version')
 })
 
-test('data in format 5 is rejected with instructions, and left untouched', async () => {
-  const { d } = oldDeployment()
-  const { cluster } = d
-  await put(d, 'k1')
-  // The lease sets an alarm, which must not change the data either.
-  cluster.m1.grant(7, 60)
-  cluster.sleep()
-  for (const member of cluster.members) setStoredFormats(member, { first: 5, current: 5 })
-  const allRows = () =>
-    cluster.members.map(({ disk }) => {
-      const tables = [...disk.query("SELECT name FROM sqlite_master WHERE type = 'table'")]
-      return tables.map(([name]) => [name, [...disk.query(`SELECT * FROM ${name}`)]])
-    })
-  const before = allRows()
-  const message = `quorate: this member's data has format 5, but this version needs at least 6. The data is unchanged: deploy release 0.3.0, run "quorate upgrade finalize", and then deploy this version again. If the cluster is already finalized, remove this member and add it again`
-  const key = b64('k1')
-  const calls = { '/v3/kv/put': { key }, '/v3/kv/range': { key }, '/upgrade/finalize': {} }
-  for (const [path, body] of Object.entries(calls))
-    expect(await d.errorMessage(path, body), path).toBe(message)
-  cluster.run(300_000)
-  expect(allRows()).toEqual(before)
-  expect(cluster.log.filter((line) => line.includes('member needs upgrade'))[0]).toContain(
-    JSON.stringify(message),
-  )
-})
-
-test('a member that alone has older data can be removed and added again', async () => {
+test('a member that alone has unreadable data can be removed and added again', async () => {
   const { d } = oldDeployment()
   const path = `/clusters/${uniqueName()}`
   await d.ok(path)
   d.cluster.run(60_000)
   const old = d.cluster.members.at(-1) ?? expect.unreachable()
   const ID = String(old.engine?.identity.id)
-  setStoredFormats(old, { first: 5, current: 5 })
+  setStorageFormat(old, 99)
   await put(d, 'k1', path)
   const { members } = await status(d, path)
   expect((members as Json[]).map((member) => 'error' in member)).toEqual([false, false, true])
@@ -140,8 +112,8 @@ test('clusters and members that are added before finalizing survive a rollback',
   await d.ok('/v3/cluster/member/add', { peerURLs: ['http://m4.weur:2380'], isLearner: true })
   d.cluster.run(20_000)
   expect((await status(d)).members).toHaveLength(4)
-  // The previous release reads only this store format. Do not change it along with the store.
-  expect(d.cluster.members.map(({ disk }) => readFormat(disk))).toEqual(Array(10).fill(3))
+  // Once this store format is published, a newer release must keep it until it is finalized.
+  expect(d.cluster.members.map(({ disk }) => readFormat(disk))).toEqual(Array(10).fill(4))
   deploy(OLD)
   for (const path of ['', created, restored]) {
     await put(d, 'k3', path)
@@ -238,11 +210,4 @@ test('the status does not wake a cluster', async () => {
 
 test('the current format names its first release', () => {
   expect(FIRST_RELEASE_BY_FORMAT.has(CLUSTER_FORMAT)).toBe(true)
-})
-
-test('a test build can raise the supported format', () => {
-  const source = readFileSync(`${import.meta.dirname}/../../../src/version.ts`, 'utf8')
-  const define = { TEST_CLUSTER_FORMAT: String(NEW) }
-  const { code } = transformSync(source, { loader: 'ts', define, globalName: 'v', format: 'iife' })
-  expect(new Function(`${code}; return v.CLUSTER_FORMAT`)()).toBe(NEW)
 })

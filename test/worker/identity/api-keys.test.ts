@@ -19,7 +19,7 @@ import { pause } from '../../../src/worker/transport/pause.ts'
 import { Cluster, type ClusterOptions } from '../../harness/cluster.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
-import { setStoredFormats } from '../../harness/stored-formats.ts'
+import { setStorageFormat } from '../../harness/stored-formats.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
 import { Deployment, type Json, REMOTE_ORIGIN, uniqueName, withToken } from '../deployment.ts'
 import { stubRuntime } from './permissions/matrix-transports.ts'
@@ -327,7 +327,7 @@ describe('a restore', () => {
 
   test('over a cluster whose data is unreadable brings back the keys, in the oldest format', async () => {
     const { d, earlier, restore, refresh } = await withBackup()
-    for (const member of d.cluster.members) setStoredFormats(member, { first: 5, current: 5 })
+    for (const member of d.cluster.members) setStorageFormat(member, 99)
     expect(await restore('/restore?replace=true&force=true')).toMatchObject({
       api_keys: [{ name: 'earlier', user: 'app' }],
     })

@@ -1,17 +1,14 @@
 /** Increments, from the HTTP API to the store. test/mvcc/model.test.ts combines them. */
-import { describe, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { concat } from '../../../src/base/bytes.ts'
 import { encode } from '../../../src/etcd/codec.ts'
 import { decodeTxn } from '../../../src/etcd/requests.ts'
 import { MAX_LEASE_TTL, MAX_TXN_OPS } from '../../../src/limits.ts'
 import { SCHEMA_KEY_PREFIX } from '../../../src/schema/index.ts'
-import { INCREMENT_FORMAT } from '../../../src/version.ts'
-import { Cluster } from '../../harness/cluster.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { times } from '../../harness/expensive-calls.ts'
-import { Method } from '../../harness/requests.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
-import { Deployment, type Json, LOCAL_ORIGIN } from '../deployment.ts'
+import { Deployment, type Json } from '../deployment.ts'
 
 useJumpingClock()
 
@@ -125,29 +122,9 @@ test('is rejected while the NOSPACE alarm is active', async () => {
   expect(await increment(d)).toBe('noSpace')
 })
 
-describe('during an upgrade', () => {
-  test('the whole transaction is rejected until the format is raised', async () => {
-    const config = () => ({ maxFormat: INCREMENT_FORMAT - 1 })
-    const d = new Deployment({}, LOCAL_ORIGIN, new Cluster({ config }))
-    expect(await txn(d, [OTHER], [op()])).toBe('upgradeNotFinalized')
-    expect(d.cluster.m1.has('other')).toBe(false)
-  })
-
-  test('the edge uses a method that an older member rejects', async () => {
-    const d = Deployment.single()
-    d.deliver = async (member, calls) =>
-      calls.map((call) => {
-        if (call.method === Method.INCREMENT_TXN) call.method = Method.METHOD_UNSPECIFIED
-        return member.relay(call)
-      })
-    expect(await txn(d, [OTHER], [op()])).toBe('upgradeNotFinalized')
-    expect(await txn(d, [OTHER])).toBe('ok')
-  })
-
-  test("an operation that is both an increment and one of etcd's decodes as before", () => {
-    const range = encode('RequestOp', { requestRange: {} })
-    const both = concat([range, encode('RequestOp', { quorateIncrement: { by: 1 } })])
-    const { success } = decodeTxn(concat([Uint8Array.of(0x12, both.length), both]))
-    expect(success).toMatchObject([{ kind: 'range' }])
-  })
+test("an operation that is both an increment and one of etcd's decodes as etcd's", () => {
+  const range = encode('RequestOp', { requestRange: {} })
+  const both = concat([range, encode('RequestOp', { quorateIncrement: { by: 1 } })])
+  const { success } = decodeTxn(concat([Uint8Array.of(0x12, both.length), both]))
+  expect(success).toMatchObject([{ kind: 'range' }])
 })

@@ -1,7 +1,6 @@
 /** Shows and finalizes upgrades. See docs/guides/upgrading.md. */
 
 import type { Command } from 'commander'
-import { FREE_PLAN } from '../../../../src/base/billing.ts'
 import { AdminError, adminRequest, type ClusterList, clusterPath } from '../admin-api.ts'
 import { CommandError, notConfirmed } from '../errors.ts'
 import { type Globals, globalsOf } from '../globals.ts'
@@ -25,14 +24,7 @@ interface MemberUpgrade {
   readonly name: string
   readonly release?: string
   readonly max_format?: number
-  readonly index_cost?: IndexCost
   readonly error?: string
-}
-
-interface IndexCost {
-  readonly max_rows_read: number
-  readonly rows_written: number
-  readonly bytes: number
 }
 
 /** A cluster whose status could not be read. */
@@ -92,8 +84,6 @@ reachable and runs the new release. Prompts for confirmation.`),
           'Retry when every member is reachable and runs the new release.',
         )
       const pending = upgrades.filter((u): u is ClusterUpgrade => u.state === 'ready')
-      const costs = pending.flatMap((u) => u.members.flatMap((m) => m.index_cost ?? []))
-      if (costs.length > 0) process.stderr.write(formatCosts(costs))
       const question = `Finalize ${pending.map((u) => u.cluster).join(', ')}? You cannot roll back afterward.`
       if (pending.length > 0 && !yes && !(await confirm(question))) throw notConfirmed('changed')
       // The default cluster is first in the list, and is finalized last. It decides the format of
@@ -152,20 +142,7 @@ function formatUpgrade(upgrade: Upgrade): string {
   return `${cluster}: format ${format}, ${summary}\n${members.join('')}`
 }
 
-function formatCosts(costs: readonly IndexCost[]): string {
-  const total = (field: keyof IndexCost) => costs.reduce((sum, cost) => sum + cost[field], 0)
-  const rows = (count: number, limit: number) =>
-    `${count.toLocaleString('en-US')} (${Math.ceil((100 * count) / limit)}% of the free plan's daily limit)`
-  return `After finalizing, each member pauses in turn to index its live keys. In total, this costs:
-  Rows written  ${rows(total('rows_written'), FREE_PLAN.rowsWritten)}
-  Rows read     at most ${rows(total('max_rows_read'), FREE_PLAN.rowsRead)}
-  Storage       about ${Math.ceil(total('bytes') / 1e6)} MB, or more if keys are longer than 40 bytes
-On the free plan, reaching a daily limit makes calls fail until 00:00 UTC.
-`
-}
-
-function formatMember(member: MemberUpgrade): string {
-  const { release, max_format: max, error } = member
+function formatMember({ release, max_format: max, error }: MemberUpgrade): string {
   if (error !== undefined) return `unreachable: ${error}`
-  return `release ${release}, supports format ${max}${member.index_cost ? ', no index of live keys' : ''}`
+  return `release ${release}, supports format ${max}`
 }

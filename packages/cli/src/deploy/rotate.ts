@@ -10,7 +10,6 @@ import { clientTo, endpointUrls, probe } from '../connect.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import type { Globals } from '../globals.ts'
 import type { ListedApiKey } from '../output/api-keys.ts'
-import { suggest } from '../output/shell.ts'
 import { runWrangler } from '../project/wrangler.ts'
 import type { Worker } from './worker.ts'
 
@@ -34,22 +33,16 @@ export interface ClusterResult {
   readonly api_keys?: readonly ListedApiKey[]
 }
 
-/** Throws unless the Worker serves the endpoint and supports every step of the rotation. */
+/** Throws unless the Worker serves the endpoint. */
 export async function checkWorker(worker: Worker, globals: Globals): Promise<void> {
   const { name } = worker
   const [url] = endpointUrls(globals)
-  const get = (path: string) => probe(globals, `${url}${path}`)
-  if ((await get('/rotation'))?.status === 404)
-    throw new CommandError(
-      `${url} does not run this release of Quorate. No password was changed`,
-      EXIT.error,
-      `Run "${suggest('deploy')}" first.`,
-    )
   const marker = randomUUID()
   await runWrangler(worker, ['secret', 'put', MARKER, '--name', name], { input: marker })
   try {
     await retry(async () => {
-      if ((await get('/version'))?.headers.get('quorate-rotation') === marker) return
+      const response = await probe(globals, `${url}/version`)
+      if (response?.headers.get('quorate-rotation') === marker) return
       throw new CommandError(
         `the Worker ${name} does not serve ${url}. No password was changed`,
         EXIT.error,

@@ -74,10 +74,7 @@ export async function userFindings(binding: Binding, deployment: Deployment): Pr
   }
   if (needsUser === undefined) return []
   const client = await clientTo(urls, globals, { cluster })
-  // Creating 0.3.0's user for previews would give it write access.
-  const create = user.endsWith('-preview')
-    ? 'quorate init, after you have removed this binding'
-    : `quorate --endpoints ${urls[0]} --cluster-name ${cluster} --password <password> deploy --name ${service} --app-user ${user}`
+  const create = `quorate --endpoints ${urls[0]} --cluster-name ${cluster} --password <password> deploy --name ${service} --app-user ${user}`
   try {
     if (!needsUser && !(await client.call(AuthStatus, {})).enabled) return []
     const { roles } = await client.call(UserGet, { name: user })

@@ -141,11 +141,6 @@ function previewFindings(data: Config['data']): Finding[] {
     const { cluster, user, prefix = '', readOnly } = Object(props)
     const report = (problem: string, advice: string) =>
       warning(`the binding ${binding} of previews ${problem}`, advice)
-    if (String(user).endsWith('-preview'))
-      return report(
-        `acts as ${user}, who may read more than the app`,
-        'Remove it from previews, and run "quorate init". Delete the user once nothing uses it.',
-      )
     const apps = bindingsOf(data)
       .flatMap((app) => (app.service === service ? [Object(app.props)] : []))
       .filter((app) => app.cluster === cluster && app.user === user)

@@ -326,7 +326,7 @@ async function setUpRotation(vars: object = {}) {
   }
   for (const name of ['default', 'shop', 'tenant'])
     expect((await asRoot(`clusters create ${name}`)).code).toBe(0)
-  // Release 0.1.0 stored a hash of the root password in the default cluster.
+  // Changing the password stores a hash, even if it is the root password.
   for (const [cluster, password] of Object.entries({ default: PASSWORD, tenant: 'their own' })) {
     const token = await logIn(cluster, PASSWORD)
     await post(cluster, 'auth/user/changepw', { name: 'root', password }, token)
@@ -432,10 +432,7 @@ test("rotate-password fails if root's password is changed after each reset", asy
 })
 
 test('rotate-password fails if it cannot end unfinished requests', async () => {
-  const { account, gate, logIn, rotate } = await setUpRotation()
-  // An older release has no such route.
-  gate.rejects = (path) => (path === '/rotation' ? 404 : 0)
-  expect([(await rotate('--name', 'quorate')).code, account().password]).toEqual([1, undefined])
+  const { gate, logIn, rotate } = await setUpRotation()
   gate.rejects = (path) => (path === '/rotation' ? 503 : 0)
   expect((await rotate('--name', 'quorate')).code).toBe(1)
   expect(await logIn('tenant', 'their own')).toBeUndefined()

@@ -427,14 +427,14 @@ export class Caller {
 }
 
 /**
- * Replaces the "key not found" with which etcd and Quorate 0.3 reject an unknown operation, unless
- * the request has a put that needs an existing key.
+ * Replaces the "key not found" with which etcd rejects an unknown operation, unless the request has
+ * a put that needs an existing key.
  */
 function explain(cause: QuorateError, request: object): QuorateError {
   const operations = cause.reason === 'keyNotFound' ? operationsOf(request) : []
   const needsKey = operations.some(({ request_put: put }) => put?.ignore_lease || put?.ignore_value)
   if (needsKey || !operations.some((op) => op.quorate_increment)) return cause
-  const text = 'the server does not support increment. Use Quorate 0.4 or later, or q.stm with etcd'
+  const text = 'the server does not support increment. With etcd, use q.stm'
   return new QuorateError('UNIMPLEMENTED', text, {
     ...cause,
     reason: 'incrementUnsupported',

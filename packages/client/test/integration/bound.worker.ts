@@ -21,8 +21,7 @@ type Route = (q: Client, key: string, binding: Binding) => Promise<unknown>
 /** Sends several keepalives on one stream, which the edge forwards as a batch. */
 async function renewTogether(binding: Binding, ID: bigint): Promise<void> {
   const headers = { upgrade: 'websocket' }
-  // Clients up to 0.3.0 use this URL.
-  const { webSocket } = await binding.fetch('http://quorate/session', { headers })
+  const { webSocket } = await binding.fetch('http://quorate/v3/session', { headers })
   if (!webSocket) throw new Error('the binding did not open a session')
   webSocket.accept()
   const session = new Session(webSocket, undefined, 30_000)

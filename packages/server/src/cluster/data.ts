@@ -23,8 +23,8 @@ import { DEFAULT_MEMBERS, MAX_MEMBERS, OptionError, type Options } from './optio
  * The supported data directory formats. FORMAT has one store for all members, and SEPARATE_FORMAT
  * has one store per member. Any other format is rejected.
  */
-const FORMAT = 1
-const SEPARATE_FORMAT = 2
+const FORMAT = 4
+const SEPARATE_FORMAT = 5
 const MEMBERS_FILE = 'members.json'
 
 export interface InitialMember {

@@ -17,8 +17,10 @@ import {
 import { basename, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 
-/** The format of a self-hosted member's directory. Formats 1 and 2 are in cluster/data.ts. */
-export const ONE_MEMBER_FORMAT = 3
+/** The format of a self-hosted member's directory. Formats 4 and 5 are in cluster/data.ts. */
+export const ONE_MEMBER_FORMAT = 6
+/** The formats that Quorate 0.4.0 and earlier wrote. */
+const OBSOLETE_FORMATS: readonly unknown[] = [1, 2, 3]
 const BOOTSTRAP_FILE = 'quorate.json'
 const LOCK = 'lock'
 export const GITIGNORE = '.gitignore'
@@ -52,6 +54,8 @@ export async function lockDir(path: string, command: string): Promise<number> {
   try {
     mkdirSync(path, { recursive: true, mode: PRIVATE_DIR_MODE })
     checkNoForeignFiles(path, command === 'quorate etcd')
+    // Reject a record that this version cannot use before anything changes the directory.
+    readBootstrapFile(path)
     lock = openSync(join(path, LOCK), 'a+', PRIVATE_FILE_MODE)
   } catch (error) {
     if (error instanceof DataDirError) throw error
@@ -99,9 +103,8 @@ function unusable(path: string, error: unknown): DataDirError {
 }
 
 /**
- * Recursively removes group and other permissions, and prints a warning if it found any. An earlier
- * version of Quorate left these permissions in place. Symbolic links are not followed, unless
- * `path` itself is a link.
+ * Recursively removes group and other permissions, and prints a warning if it found any. Symbolic
+ * links are not followed, unless `path` itself is a link.
  */
 function makePrivate(path: string): void {
   let tightened = 0
@@ -182,11 +185,11 @@ export function readBootstrapFile(path: string): Readonly<Record<string, unknown
   }
   if (typeof record !== 'object' || record === null || !('format' in record))
     throw damagedRecordError(path)
-  if ('founders' in record)
-    throw new DataDirError(
-      `${path} was written by a prerelease version. To use it, rename "founders" to "initialMembers" in ${BOOTSTRAP_FILE}, and remove --force-new-cluster if it is set.`,
-    )
   if ('pending' in record && !STORES.some((name) => hasDatabase(join(path, name)))) return undefined
+  if (OBSOLETE_FORMATS.includes(record.format))
+    throw new DataDirError(
+      `the data in ${path} was written by Quorate 0.4.0 or earlier, which this version cannot read. It is unchanged. To start again, move that directory away, or use a different --data-dir.`,
+    )
   return record as Readonly<Record<string, unknown>>
 }
 

@@ -189,7 +189,7 @@ test("quorate dev uses the project's defaults, and separate processes for a new 
     service: undefined,
     separate: undefined,
   })
-  writeFileSync(join(dataDir, 'quorate.json'), '{"format":1}')
+  writeFileSync(join(dataDir, 'quorate.json'), '{"format":4}')
   expect(dev('--service', 'other')).toMatchObject({ service: 'other', separate: undefined })
   expect(dev('--data-dir', join(dataDir, 'new'))).toMatchObject({ separate: true })
 })
