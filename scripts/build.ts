@@ -1,12 +1,10 @@
 /**
- * Builds the published files in `dist/`. There are three self-contained bundles: the `quorate`
- * module for Workers that embed a cluster, its optional dashboard, and the test Worker that
- * `@quorate/client/testing` runs.
+ * Builds the published files in `dist/`. There are two self-contained bundles: the `quorate`
+ * module, and the test Worker that `@quorate/client/testing` runs.
  */
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { updateAssets } from '@quorate/ui/build'
 import { build } from 'esbuild'
 import { compatibility, WORKER_BUILD_OPTIONS } from '../packages/server/src/runtime/bundle.ts'
 import { licenses } from './licenses.ts'
@@ -17,20 +15,13 @@ const dist = join(root, 'dist')
 const { outputFiles, metafile } = await build({
   ...WORKER_BUILD_OPTIONS,
   absWorkingDir: root,
-  entryPoints: { index: 'src/worker/embedded.ts', 'testing.worker': 'src/testing/index.ts' },
+  entryPoints: { index: 'src/worker/classes.ts', 'testing.worker': 'src/testing/index.ts' },
   outdir: dist,
   write: false,
   metafile: true,
   // Identifiers are not minified, so that stack traces stay readable.
   minifySyntax: true,
   minifyWhitespace: true,
-})
-updateAssets()
-const dashboard = await build({
-  ...WORKER_BUILD_OPTIONS,
-  stdin: { contents: "export { assets as dashboard } from '@quorate/ui/assets'", resolveDir: root },
-  outfile: join(dist, 'dashboard.js'),
-  write: false,
 })
 const { date, flags } = compatibility()
 const testing = await build({
@@ -49,7 +40,7 @@ export const compatibilityFlags = ${JSON.stringify(flags)}`,
   write: false,
 })
 mkdirSync(dist, { recursive: true })
-for (const { path, contents } of [...outputFiles, ...dashboard.outputFiles, ...testing.outputFiles])
+for (const { path, contents } of [...outputFiles, ...testing.outputFiles])
   writeAtomically(path, contents)
 writeAtomically(join(dist, 'LICENSES.txt'), licenses(Object.keys(metafile.inputs)))
 

@@ -19,7 +19,7 @@ const config: KnipConfig = ({ production }) => ({
   workspaces: {
     '.': {
       entry: [
-        'src/{worker/main,worker/embedded,testing/index}.ts!',
+        'src/{worker/main,worker/classes,testing/index}.ts!',
         // This file is imported by generated JavaScript, but knip only reads the generated
         // declarations.
         'src/proto/protobuf.ts!',

@@ -29,7 +29,6 @@ body:
       options:
         - Locally (npm start, quorate dev)
         - Deployed on Cloudflare
-        - Embedded in an app's Worker
         - In a test
     validations:
       required: true

@@ -1,18 +1,13 @@
 /** A gateway that routes each request to a random registered server. */
 import { env } from 'cloudflare:workers'
-import { connect } from '@quorate/client'
-import { createQuorate, type QuorateEnv } from 'quorate'
+import { type Binding, connect } from '@quorate/client'
 
-export { QuorateMember } from 'quorate'
-
-const quorate = createQuorate(env as QuorateEnv, { path: '/quorate' })
-const services = connect(quorate.binding).cached('services/', { maxStale: 1000 })
+const { QUORATE } = env as { readonly QUORATE: Binding }
+const services = connect(QUORATE).cached('services/', { maxStale: 1000 })
 
 export default {
   async fetch(request: Request): Promise<Response> {
     const { pathname } = new URL(request.url)
-    // The HTTP API, which servers use to register (see server.js).
-    if (pathname.startsWith('/quorate/')) return quorate.fetch(request)
     const [, name = ''] = pathname.split('/')
     const registry = await services.getAll()
     const servers = registry.filter(({ key }) => key.startsWith(`services/${name}/`))

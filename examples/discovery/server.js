@@ -1,9 +1,9 @@
-/** A server that registers itself with the gateway. Usage: `node server.js NAME [URL]`. */
+/** A server that registers itself in Quorate. Usage: `node server.js NAME [URL]`. */
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { connect } from '@quorate/client'
 
-const [name = 'hello', url = 'http://localhost:8787/quorate'] = process.argv.slice(2)
+const [name = 'hello', url = 'http://127.0.0.1:2379'] = process.argv.slice(2)
 const server = createServer((_, response) => response.end(`${name} from process ${process.pid}\n`))
 server.listen(0, '127.0.0.1')
 await once(server, 'listening')

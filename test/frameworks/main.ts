@@ -142,11 +142,6 @@ function stepsOf(project: Project, app: App, home: string, tarballs: readonly st
     async 'builds without a cluster'() {
       await project.run(build)
       assert.ok(!existsSync(join(project.dir, DATA)), 'the build started a cluster')
-      if (app.title !== 'React Router')
-        assert.match(
-          await project.run('quorate init --embedded --yes', 1),
-          /An edit to it would be lost/,
-        )
     },
     async 'works in development, where a second app can join'() {
       const server = await project.serve(dev)

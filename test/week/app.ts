@@ -31,7 +31,7 @@ export interface Page {
 /** Writes a project to `dir`, and returns its service binding and the code for a Worker loader. */
 export function createApp(dir: string, version: Version) {
   install(dir)
-  copyTemplate(dir, 'binding', 'npm')
+  copyTemplate(dir, 'npm')
   if (version === 'v2') {
     renameSync(join(dir, 'quorate.config.ts'), join(dir, 'first.config.ts'))
     writeFileSync(join(dir, 'quorate.config.ts'), SECOND_DEFINITION)

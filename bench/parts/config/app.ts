@@ -1,4 +1,4 @@
-/** Starts the application Worker with its embedded cluster, and sends it requests. */
+/** Starts the application Worker and its cluster, and sends it requests. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { REGION_HEADER } from '../../../packages/server/src/cluster/distances.ts'

@@ -1,16 +1,19 @@
 /**
- * An application Worker with an embedded cluster, on top of the emulated distances of `--rtt`. It
- * uses the real client, in the region that each request names. Other paths go to Quorate's edge.
+ * An application Worker on top of the emulated distances of `--rtt`. It uses the real client over a
+ * service binding, in the region that each request names. The local cluster runs only one script,
+ * so the binding refers to this one, and other paths go to Quorate's edge.
  */
-import { connect, type PrefixCache } from '../../../packages/client/src/index.ts'
+import { exports } from 'cloudflare:workers'
+import { type Binding, connect, type PrefixCache } from '../../../packages/client/src/index.ts'
 import { delayedMembers } from '../../../packages/server/src/cluster/delayed-members.worker.ts'
 import { REGION_HEADER } from '../../../packages/server/src/cluster/distances.ts'
 import edge, {
   QuorateMember as Member,
 } from '../../../packages/server/src/cluster/latency.worker.ts'
+import { edgeEnv } from '../../../packages/server/src/cluster/separate.worker.ts'
 import { textOf } from '../../../src/base/bytes.ts'
 import { VersionWriter } from '../../../src/mvcc/state/writer.ts'
-import { createQuorate, type EmbeddedBinding } from '../../../src/worker/embedded.ts'
+import { QuorateBinding } from '../../../src/worker/index.ts'
 import { emulatedTraceUrl } from '../../../src/worker/routing/own-location.ts'
 import { BareObject } from '../../targets/bare.worker.ts'
 import {
@@ -53,6 +56,28 @@ export class QuorateMember extends Member {
   }
 }
 
+/** The deployed binding, in the region that an extra prop names. */
+export class RegionalBinding extends QuorateBinding {
+  constructor(ctx: ExecutionContext<{ region?: string }>, env: Env) {
+    const { region = '' } = ctx.props
+    // QuorateBinding rejects unknown props.
+    Object.defineProperty(ctx, 'props', { value: {} })
+    const MEMBERS = membersFrom(region, edgeEnv(env))
+    super(ctx, { ...env, MEMBERS, QUORATE_TRACE_URL: emulatedTraceUrl(region) })
+  }
+}
+
+type Service = Binding & Pick<QuorateBinding, 'call'>
+
+function bindingIn(region: string): Service {
+  const { RegionalBinding } = exports as { RegionalBinding(options: object): Service }
+  return RegionalBinding({ props: { region } })
+}
+
+function membersFrom(region: string, env: Env): DurableObjectNamespace {
+  return delayedMembers(env.MEMBERS, { ...JSON.parse(env.QUORATE_RTT), caller: region })
+}
+
 /** A cache that outlives requests. */
 interface TrackedCache {
   readonly cache: PrefixCache
@@ -76,7 +101,7 @@ class App {
     this.#ctx = ctx
     this.#env = env
     this.#region = region
-    this.#members = delayedMembers(env.MEMBERS, { ...JSON.parse(env.QUORATE_RTT), caller: region })
+    this.#members = membersFrom(region, env)
   }
 
   async put({ settle }: Input) {
@@ -146,8 +171,8 @@ class App {
     return { revision: Number(header.revision) }
   }
 
-  #connect(binding = this.#binding()) {
-    return connect(binding)
+  #connect() {
+    return connect(() => bindingIn(this.#region))
   }
 
   #connectTo(member: string) {
@@ -156,24 +181,19 @@ class App {
     return connect({ url: `http://localhost/members/${member}`, session: false, fetch })
   }
 
-  #binding(): EmbeddedBinding {
-    const QUORATE_TRACE_URL = emulatedTraceUrl(this.#region)
-    return createQuorate({ ...this.#env, MEMBERS: this.#members, QUORATE_TRACE_URL }).binding
-  }
-
   /** The copy's age is observed at the binding, so that it does not depend on the cache's claims. */
   #cache(): TrackedCache {
     const existing = caches.get(this.#region)
     if (existing !== undefined) return existing
-    const binding = this.#binding()
-    const call: EmbeddedBinding['call'] = async (...args) => {
+    const call: Service['call'] = async (...args) => {
       const requestedAt = tracked.usedAt
-      const response = await binding.call(...args)
+      const response = await bindingIn(this.#region).call(...args)
       if (response instanceof Uint8Array)
         tracked.requestedAt = Math.max(tracked.requestedAt ?? 0, requestedAt)
       return response
     }
-    const cache = this.#connect({ ...binding, call }).cached(PREFIX)
+    const observed: Service = { call, fetch: (...args) => bindingIn(this.#region).fetch(...args) }
+    const cache = connect(observed).cached(PREFIX)
     const tracked: TrackedCache = { cache, usedAt: 0, requestedAt: null }
     caches.set(this.#region, tracked)
     return tracked

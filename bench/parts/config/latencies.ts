@@ -88,7 +88,7 @@ export async function latencies(
         head: ['call', ...REGIONS],
         rows: rows.map(({ name, ms }) => [name, ...REGIONS.map((at) => latencyText(ms[at]))]),
         notes: [
-          'Quorate: HTTP to the app, then the client over an embedded binding. Single object: HTTP to the app, then a stub.',
+          'Quorate: HTTP to the app, then the client over a service binding. Single object: HTTP to the app, then a stub.',
           "etcd: JSON to the region's member. It has no emulated commit latency.",
           ...apps.map((app, i) => `CPU ms per put, ${app.name}: ${number(cpuMs[i] ?? Number.NaN)}`),
         ],
@@ -117,7 +117,7 @@ export async function settledWrites(apps: readonly App[]): Promise<BenchmarkResu
     name: 'settled writes',
     tables: [
       {
-        title: 'Settled writes: HTTP to the app, then an embedded binding (p50 / p99 in ms)',
+        title: 'Settled writes: HTTP to the app, then a service binding (p50 / p99 in ms)',
         head: ['cluster', 'region', 'plain put', 'farthest member', 'bound', 'settled put'],
         rows: rows.map(({ cluster, region, plain, farthestMs, boundMs, settled }) => [
           cluster,

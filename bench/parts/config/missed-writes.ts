@@ -98,7 +98,7 @@ export async function missedWrites(
           ]),
         ),
         notes: [
-          `Quorate: HTTP to the app, then an embedded binding, ${app.name} and a cache lifetime of ${LIFETIME_MS} ms.`,
+          `Quorate: HTTP to the app, then a service binding, ${app.name} and a cache lifetime of ${LIFETIME_MS} ms.`,
           'The simulator (npm run sim) checks far more reads, and adds partitions, membership changes and clock drift.',
         ],
       },

@@ -62,7 +62,7 @@ export async function outages(app: App): Promise<BenchmarkResult> {
     name: 'outages',
     tables: [
       {
-        title: 'Cached reads while the whole cluster fails: embedded binding, default options',
+        title: 'Cached reads while the whole cluster fails: service binding, default options',
         head: ['cluster', 'reader', 'result', 'reads', 'waited', 'slowest ms', 'no wait after (s)'],
         rows: rows.map(({ outage, name, reads }) => [
           outage,

@@ -63,7 +63,7 @@ export async function cachedReads(app: App): Promise<BenchmarkResult> {
     name: 'cached reads',
     tables: [
       {
-        title: `Cached reads: embedded binding, ${app.name} (p50 / p99 in ms)`,
+        title: `Cached reads: service binding, ${app.name} (p50 / p99 in ms)`,
         head: ['', 'reads', 'waited', 'read', `HTTP request with ${READS_PER_REQUEST} reads`],
         rows: rows.map(([name, samples]) => [
           name,

@@ -10,20 +10,16 @@ interface RunOptions {
   readonly stdin?: 'inherit' | 'ignore'
   /** Sends the program SIGTERM when it is aborted. */
   readonly signal?: AbortSignal
-  /** Receives what a Node.js program passes to `process.send`. */
-  readonly onMessage?: (message: unknown) => void
 }
 
 /** Runs a command and returns its exit code, which is 128 + N if signal N killed it. */
 export async function runCommand(
   [program = '', ...args]: readonly string[],
-  { stdin = 'inherit', onMessage, ...options }: RunOptions,
+  { stdin = 'inherit', ...options }: RunOptions,
 ): Promise<number> {
   try {
     return await new Promise((resolve, reject) => {
-      const channel = onMessage ? (['ipc'] as const) : []
-      spawn(program, args, { ...options, stdio: [stdin, 'inherit', 'inherit', ...channel] })
-        .on('message', (message) => onMessage?.(message))
+      spawn(program, args, { ...options, stdio: [stdin, 'inherit', 'inherit'] })
         .on('error', (error) => error.name === 'AbortError' || reject(error))
         .on('close', (code, signal) =>
           resolve(code ?? 128 + (signal === null ? 0 : constants.signals[signal])),

@@ -175,13 +175,11 @@ function conflict(program: Command, url: string, target: string): CommandError {
   )
 }
 
-function noLogin({ key, isEmbedded, isKnown }: Deployment, source: string | undefined) {
+function noLogin({ key, isKnown }: Deployment, source: string | undefined) {
   const { env, folder, app } = key
   // A Git worktree or a moved folder. The file may hold the only copy of the password.
   const copies = allLogins().filter((login) => app && login.app === app && login.env === env)
-  const create = isEmbedded
-    ? 'If the app has never been deployed, run "wrangler deploy" by itself, and set a root password.'
-    : `If it has never been deployed, run: quorate deploy --env ${env}`
+  const create = `If it has never been deployed, run: quorate deploy --env ${env}`
   const advice = [
     ...copies.map(
       (login) => `${login.folder} has one. Run the command there, or see ${loginPath(login)}`,

@@ -2,6 +2,5 @@
 declare namespace Cloudflare {
   interface Env {
     readonly QUORATE: import('@quorate/client').Binding
-    readonly MEMBERS: DurableObjectNamespace<import('quorate').QuorateMember>
   }
 }

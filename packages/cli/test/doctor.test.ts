@@ -22,6 +22,11 @@ test.each([
   ['name = "app"\n', 'warning', 'does not use Quorate'],
   [SIGNAL + MEMBERS + MIGRATION, 'passed', 'configured correctly'],
   [`compatibility_date = "2024-04-02"\n${BOUND}props.user = "app"\n`, 'failed', 'have no RPC'],
+  [
+    `compatibility_flags = ["disable_request_signal"]\n${MEMBERS}${MIGRATION}`,
+    'passed',
+    'configured correctly',
+  ],
   [MEMBERS + MIGRATION, 'warning', 'enable_request_signal is not set'],
   [SIGNAL + MEMBERS, 'failed', 'QuorateMember is not declared as a SQLite-backed class'],
   [
@@ -101,7 +106,6 @@ test.each([
   [inProd(BOUND), 'warning', 'wrangler.toml: the binding Q is missing'],
   [`${SIGNAL}${MEMBERS}${MIGRATION}[env.prod]\n`, 'failed', 'the binding MEMBERS is missing'],
   [`${SIGNAL}${MEMBERS}${MIGRATION}${inProd(MEMBERS)}`, 'passed', 'configured correctly'],
-  [`${SIGNAL}${MEMBERS}${MIGRATION}${inProd(BOUND)}`, 'passed', 'configured correctly'],
   [
     `${SIGNAL}${MEMBERS}${MIGRATION}[env.prod]\nmigrations = []\n${inProd(MEMBERS)}`,
     'failed',

@@ -1,5 +1,4 @@
 /** `quorate init` adds its configuration and leaves everything else unchanged. */
-import { execFileSync } from 'node:child_process'
 import {
   mkdirSync,
   mkdtempSync,
@@ -13,13 +12,10 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { projectFindings } from '../src/doctor/project.ts'
-import { withExport } from '../src/init/module.ts'
 import { programWith } from '../src/program.ts'
 import { findConfig, listAt } from '../src/project/config.ts'
 import { environmentOf } from '../src/project/environment.ts'
 import * as prompts from '../src/prompt.ts'
-
-const MODULE = `import { a } from "./a";\n\nexport default { fetch: () => new Response(a) };\n`
 
 function createProject(files: Readonly<Record<string, string>>): string {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-test-'))
@@ -42,7 +38,7 @@ async function init(...args: readonly string[]): Promise<void> {
 const printed = () => String(vi.mocked(process.stdout.write).mock.lastCall?.[0])
 
 const MINIMAL_TOML = 'name = "app" # mine\nmain = "index.ts"\n'
-const existingBinding = { name: 'ROOMS', class_name: 'Room' }
+const existingBinding = { binding: 'ROOMS', service: 'rooms' }
 
 test('shows how to keep the tests of a Workers Vitest project running', async () => {
   const manifest = { devDependencies: { '@cloudflare/vitest-plugin': '*' } }
@@ -58,61 +54,47 @@ test('edits the target of a symbolic link, and keeps the link', async () => {
   expect(readFileSync(join(dir, 'shared.toml'), 'utf8')).toContain('QuorateBinding')
 })
 
+/** Its date needs the flag `rpc`. */
+const OLD_TOML = `compatibility_date = "2024-01-01"\n${MINIMAL_TOML}`
+
 test.each([
-  ['wrangler.toml', MINIMAL_TOML],
+  ['wrangler.toml', OLD_TOML],
   [
     'wrangler.toml',
-    `${MINIMAL_TOML}\n[durable_objects]\nbindings = [\n  { name = "ROOMS", class_name = "Room" }, # [x]\n]\n[vars]\nA = "[]"\n`,
+    `${OLD_TOML}\nservices = [\n  { binding = "ROOMS", service = "rooms" }, # [x]\n]\n[vars]\nA = "[]"\n`,
   ],
-  [
-    'wrangler.toml',
-    `${MINIMAL_TOML}durable_objects = { bindings = [{ name = "ROOMS", class_name = "Room" }] }\n`,
-  ],
-  [
-    'wrangler.toml',
-    `${MINIMAL_TOML}[[durable_objects.bindings]]\nname = "ROOMS"\nclass_name = "Room"\n[[migrations]]\ntag = "v1"\nnew_classes = ["Room"]`,
-  ],
-  ['wrangler.toml', `compatibility_date = "2026-09-30"\n${MINIMAL_TOML}[vars]\nA = "b"\n`],
-  ['wrangler.toml', `${MINIMAL_TOML}compatibility_flags = ["nodejs_compat"]\n[vars]\nA = "b"\n`],
-  ['wrangler.toml', `${MINIMAL_TOML}migrations = [{ tag = "first", new_classes = ["Room"] }]\n`],
+  ['wrangler.toml', `${OLD_TOML}services = [{ binding = "ROOMS", service = "rooms" }]\n`],
+  ['wrangler.toml', `${OLD_TOML}previews = { services = [] }\n`],
+  ['wrangler.toml', `${OLD_TOML}[[services]]\nbinding = "ROOMS"\nservice = "rooms"`],
+  ['wrangler.toml', `${OLD_TOML}[vars]\nA = "b"\n`],
+  ['wrangler.toml', `${OLD_TOML}compatibility_flags = ["nodejs_compat"]\n[vars]\nA = "b"\n`],
   [
     'wrangler.jsonc',
-    '{\n\t// mine\n\t"main": "index.ts",\n\t"durable_objects": { "bindings": [{ "name": "ROOMS", "class_name": "Room" }] },\n}\n',
+    '{\n\t// mine\n\t"compatibility_date": "2024-01-01",\n\t"services": [{ "binding": "ROOMS", "service": "rooms" }],\n}\n',
   ],
-  [
-    'wrangler.json',
-    '{"main":"index.ts","compatibility_flags":["nodejs_compat"],"migrations":[{"tag":"v1","new_classes":["Room"]}]}',
-  ],
-])('adds a cluster to %s: %s', async (name, text) => {
-  const dir = createProject({ [name]: text, 'index.ts': MODULE })
+  ['wrangler.json', '{"compatibility_date":"2024-01-01","compatibility_flags":["nodejs_compat"]}'],
+])('adds a binding and a flag to %s: %s', async (name, text) => {
+  const dir = createProject({ [name]: text })
   const before = findConfig(dir).data
-  await init('--embedded', '--yes')
+  await init('--yes')
   const { data, text: after } = findConfig(dir)
-  const bindings = listAt(data, ['durable_objects', 'bindings'])
-  expect(bindings).toEqual([
-    ...(text.includes('ROOMS') ? [existingBinding] : []),
-    { name: 'MEMBERS', class_name: 'QuorateMember' },
-  ])
-  const migrations = listAt(data, ['migrations'])
-  expect(migrations.at(-1)?.new_sqlite_classes).toEqual(['QuorateMember'])
-  expect(new Set(migrations.map(({ tag }) => tag)).size).toBe(migrations.length)
-  expect(data.compatibility_flags).toEqual([
-    ...(text.includes('nodejs_compat') ? ['nodejs_compat'] : []),
-    'enable_request_signal',
-  ])
-  const added = { compatibility_flags: 0, durable_objects: 0, migrations: 0, vars: 0, previews: 0 }
-  expect({ ...data, ...added }).toEqual({ ...before, ...added })
-  expect(data.vars).toEqual({ ...Object(before.vars), QUORATE_ENVIRONMENT: 'production' })
-  if (text.includes('mine')) expect(after).toContain('mine')
-  expect(readFileSync(join(dir, 'index.ts'), 'utf8')).toBe(
-    MODULE.replace('\n\n', '\n\nexport { QuorateMember } from "quorate";\n\n'),
-  )
+  const binding = { binding: 'QUORATE', service: 'quorate', entrypoint: 'QuorateBinding' }
+  expect(data).toEqual({
+    ...before,
+    compatibility_flags: [...(text.includes('nodejs_compat') ? ['nodejs_compat'] : []), 'rpc'],
+    services: [
+      ...(text.includes('ROOMS') ? [existingBinding] : []),
+      { ...binding, props: { user: 'app' } },
+    ],
+    previews: { services: [{ ...binding, props: { user: 'app', readOnly: true } }] },
+  })
+  expect(after.includes('mine')).toBe(text.includes('mine'))
 
   await init()
   expect(findConfig(dir).text).toBe(after)
 })
 
-test('adds a service binding by default, and changes no module', async () => {
+test('adds a service binding, and does not redirect it later', async () => {
   const dir = createProject({ 'wrangler.toml': MINIMAL_TOML })
   await init('--yes')
   expect(listAt(findConfig(dir).data, ['services'])).toEqual([
@@ -205,42 +187,19 @@ test('names what a new environment does not inherit', async () => {
   ])
 })
 
-test('embeds a cluster in environments that inherit or override settings', async () => {
-  const own = 'main = "own.ts"\ncompatibility_flags = ["nodejs_compat"]\nmigrations = []\n'
-  const text = `${MINIMAL_TOML}[env.a]\n[env.b]\n${own}`
-  const dir = createProject({ 'wrangler.toml': text, 'index.ts': MODULE, 'own.ts': MODULE })
-  await init('--embedded', '--yes')
+test('adds a flag to environments that inherit or override the list', async () => {
+  const text = `${OLD_TOML}[env.a]\n[env.b]\ncompatibility_flags = ["nodejs_compat"]\n`
+  const dir = createProject({ 'wrangler.toml': text })
+  await init('--yes')
   expect(await projectFindings(dir)).toMatchObject([{ state: 'passed' }])
-  expect(Object.keys(Object(findConfig(dir).data.env).a)).toEqual(['durable_objects', 'vars'])
-  expect(listAt(findConfig(dir).data, ['migrations'])).toHaveLength(1)
-  for (const name of ['index.ts', 'own.ts'])
-    expect(readFileSync(join(dir, name), 'utf8')).toContain('export { QuorateMember }')
+  const { data } = findConfig(dir)
+  const { a, b } = Object(data.env)
+  expect([data, a, b].map((settings) => settings.compatibility_flags)).toEqual([
+    ['rpc'],
+    undefined,
+    ['nodejs_compat', 'rpc'],
+  ])
 })
-
-test.each([
-  [
-    'wrangler.jsonc',
-    '{ "main": "index.ts", "env": { "prod": {}, "qa": { "vars": { "A": "b" } } } }',
-  ],
-  ['wrangler.toml', `${MINIMAL_TOML}[env.prod]\n[env.qa.vars]\nA = "b"\n`],
-  ['wrangler.toml', `${MINIMAL_TOML}[env.prod]\n[env.qa]\nvars = { A = "b" }\n`],
-])(
-  'an embedded cluster knows its environment, and is warm only in production: %s, %#',
-  async (name, text) => {
-    const dir = createProject({ [name]: text, 'index.ts': MODULE })
-    await init('--embedded', '--yes')
-    const { vars, env } = findConfig(dir).data
-    expect([vars, Object(env).prod.vars, Object(env).qa.vars]).toEqual([
-      undefined,
-      { QUORATE_ENVIRONMENT: 'prod' },
-      { A: 'b', QUORATE_ENVIRONMENT: 'qa', QUORATE_KEEP_WARM: 'off' },
-    ])
-    expect(environmentOf(findConfig(dir), 'prod').data.previews).toEqual({
-      durable_objects: { bindings: [{ name: 'MEMBERS', class_name: 'QuorateMember' }] },
-      vars: { QUORATE_ENVIRONMENT: 'preview', QUORATE_KEEP_WARM: 'off' },
-    })
-  },
-)
 
 test('an existing binding without a user is reported', async () => {
   const service = 'binding = "QUORATE"\nservice = "quorate"\nentrypoint = "QuorateBinding"\n'
@@ -249,46 +208,19 @@ test('an existing binding without a user is reported', async () => {
   expect(process.stderr.write).toHaveBeenCalledWith(expect.stringContaining('no props.user'))
 })
 
-test.each([
-  'compatibility_date = "2026-11-17"\n',
-  'compatibility_flags = ["disable_request_signal"]\n',
-])('does not add enable_request_signal to %j', async (line) => {
-  const dir = createProject({ 'wrangler.toml': line + MINIMAL_TOML, 'index.ts': MODULE })
-  const { compatibility_flags: before } = findConfig(dir).data
-  await init('--embedded', '--yes')
-  expect(findConfig(dir).data.compatibility_flags).toEqual(before)
-})
-
 test('changes nothing unless every step can succeed', async () => {
   const dir = createProject({ 'wrangler.toml': MINIMAL_TOML })
-  await expect(init('--embedded', '--yes')).rejects.toThrow('no "main" module')
-  writeFileSync(join(dir, 'index.ts'), MODULE)
   // Without --yes, the change is not confirmed.
   await expect(init()).rejects.toThrow('Nothing was changed')
-  expect(readFileSync(join(dir, 'index.ts'), 'utf8')).toBe(MODULE)
   expect(findConfig(dir).text).toBe(MINIMAL_TOML)
   // The last new file cannot be written.
   symlinkSync('missing', join(dir, 'settings.json'))
   await expect(init('--config', '--yes')).rejects.toThrow('Nothing was changed: EEXIST')
   expect(findConfig(dir).text).toBe(MINIMAL_TOML)
-  expect(readdirSync(dir).sort()).toEqual(['index.ts', 'settings.json', 'wrangler.toml'])
+  expect(readdirSync(dir).sort()).toEqual(['settings.json', 'wrangler.toml'])
   createProject({})
-  await expect(init('--embedded', '--yes')).rejects.toThrow('No wrangler.jsonc or wrangler.toml')
+  await expect(init('--yes')).rejects.toThrow('No wrangler.jsonc or wrangler.toml')
 })
-
-test.each(['.open-next/worker.js', './dist/index.js', 'ignored/index.js'])(
-  'does not edit the build output %s, and says so before the first build too',
-  async (main) => {
-    const files = { 'wrangler.toml': `main = "${main}"\n`, '.gitignore': 'ignored\n' }
-    const dir = createProject({ ...files, [main]: MODULE })
-    execFileSync('git', ['init', '--quiet'], { cwd: dir })
-    await expect(init('--embedded', '--yes')).rejects.toThrow('An edit to it would be lost')
-    expect(readFileSync(join(dir, main), 'utf8')).toBe(MODULE)
-    expect(findConfig(dir).text).toBe(files['wrangler.toml'])
-    rmSync(join(dir, main))
-    await expect(init('--embedded', '--yes')).rejects.toThrow('An edit to it would be lost')
-  },
-)
 
 test.each([
   ['2024-04-02', ['rpc']],
@@ -531,15 +463,6 @@ test.each([
     text.replace('$', `\n${indent}QUORATE: import('@quorate/client').Binding;`),
   )
   expect(readdirSync(dir)).not.toContain('quorate-env.d.ts')
-})
-
-test('inserts the export below the imports, or at the top if there are none', () => {
-  const line = "export { X } from 'x'"
-  expect(withExport('export default {}\n', 'X', 'x')).toBe(`${line}\n\nexport default {}\n`)
-  const imports = "// a\nimport 'b'\nimport {\n  c,\n} from 'c' // d"
-  expect(withExport(`${imports}\nconst text = \`\nimport 'e'\`\n`, 'X', 'x')).toContain(
-    `from 'c' // d\n\n${line}\nconst`,
-  )
 })
 
 test('--app-user fails if the existing binding acts as another user', async () => {

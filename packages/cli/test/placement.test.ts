@@ -1,9 +1,6 @@
 /** The commands that warn about regions. `deploy` is covered in integration/deploy.test.ts. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join, relative } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { quorate, serve } from './run.ts'
 
 test('member add warns about the new set of voters, unless the cluster is local', async () => {
@@ -39,17 +36,4 @@ test('clusters create and restore send the jurisdiction and print warnings', asy
     '/clusters/a {"jurisdiction":"eu"}',
     '/clusters/a/restore?progress=true&from=b%2Fc.db&jurisdiction=eu ',
   ])
-})
-
-test('init warns about QUORATE_REGIONS', async () => {
-  const dir = mkdtempSync(join(tmpdir(), 'quorate-test-'))
-  onTestFinished(() => rmSync(dir, { recursive: true }))
-  const config = join(dir, 'wrangler.toml')
-  writeFileSync(join(dir, 'index.ts'), 'export default {}\n')
-  const init = async (vars: string) => {
-    writeFileSync(config, `main = "index.ts"\n[vars]\n${vars}\n`)
-    return (await quorate(['init', '--embedded', '--yes', '-c', relative('', config)])).err
-  }
-  expect(await init('QUORATE_REGIONS = "afr,weur,oc"')).toContain('voters may be in weur')
-  expect(await init('')).not.toContain('Warning')
 })

@@ -33,7 +33,7 @@ export interface Session {
 
 /** The cluster's base URL. This page is served at `<base>/ui`. */
 export const clusterURL = location.href.replace(/\/ui\/?(?:[?#].*)?$/, '')
-/** Matches the end of the URL only, because an embedded cluster can be mounted at any path. */
+/** Matches the part of the URL that selects a cluster and a member. */
 const TARGET = /(?:\/clusters\/([^/]+))?(?:\/members\/[^/]+)?$/
 /** The base URL of the deployment. */
 export const deploymentURL = clusterURL.replace(TARGET, '')

@@ -1,7 +1,7 @@
 /**
- * The adapter for service bindings and embedded use. It serves unary calls by RPC, and builds the
- * scope of HTTP requests and sessions (../binding-http.ts). There are no tokens here. The user,
- * cluster and key prefix come from the binding's `props`, which no request can change.
+ * The adapter for service bindings. It serves unary calls by RPC, and builds the scope of HTTP
+ * requests and sessions (../binding-http.ts). There are no tokens here. The user, cluster and key
+ * prefix come from the binding's `props`, which no request can change.
  */
 
 import { readOnlyAccountName } from '../../base/accounts.ts'

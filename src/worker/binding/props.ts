@@ -29,19 +29,15 @@ const RULES: Readonly<Record<string, Rule>> = {
   readOnly: ['true or false', (readOnly) => typeof readOnly === 'boolean'],
 }
 
-/**
- * Returns a description of what is wrong with `props`, or null. `extraRules` allows additional
- * fields.
- */
-export function validateProps(props: unknown, extraRules?: typeof RULES): string | null {
-  const rules = extraRules === undefined ? RULES : { ...RULES, ...extraRules }
+/** Returns a description of what is wrong with `props`, or null. */
+export function validateProps(props: unknown): string | null {
   const isObject = typeof props === 'object' && props !== null
   if (!isObject || Object.getPrototypeOf(Object.getPrototypeOf(props) ?? props) !== null)
     return `expected a plain object, got ${show(props)}`
   for (const [name, value] of Object.entries(props)) {
-    const rule = Object.hasOwn(rules, name) ? rules[name] : undefined
+    const rule = Object.hasOwn(RULES, name) ? RULES[name] : undefined
     if (rule === undefined)
-      return `unknown field ${show(name)}. Valid fields: ${Object.keys(rules).join(', ')}`
+      return `unknown field ${show(name)}. Valid fields: ${Object.keys(RULES).join(', ')}`
     const [expected, test] = rule
     if (!test(value)) return `${name} must be ${expected}, got ${show(value)}`
   }

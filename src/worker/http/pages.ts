@@ -1,7 +1,4 @@
-/**
- * Serves static files alongside the API. The caller supplies them, so an app that embeds Quorate
- * bundles the dashboard only if it imports it.
- */
+/** Serves static files alongside the API. main.ts supplies them, and the test Worker has none. */
 import { methodNotAllowed, redirect } from './response.ts'
 
 export interface Page {

@@ -130,26 +130,15 @@ test('the tutorial works from start to finish', { timeout: 900_000 }, async () =
 
 // The remaining tests use the CLI that the tutorial installed from a tarball.
 
-test('an embedded app has its schema, its values and a dashboard', {
+test('an installed CLI creates an app from its own template and packages', {
   timeout: 600_000,
 }, async () => {
   delete env.QUORATE_ENDPOINTS
-  await run(app, 'npx quorate create ../embedded --embedded')
+  await run(app, 'npx quorate create ../second')
   expect(registry.requested.filter((name) => name.includes('quorate'))).toEqual([])
-  const embedded = join(dir, 'embedded')
-  expect(existsSync(join(embedded, '.gitignore'))).toBe(true)
-  await run(embedded, 'npx tsc')
-  const { url } = await serve(embedded, 'npm run dev')
-  await expect.poll(async () => (await fetch(url)).text(), SLOW).toContain('Open for orders')
-  const typo = shell(embedded, `npx quorate --endpoints ${url}/quorate put shop/sale 7`)
-  expect(await typo.exited).toBe(1)
-  expect(typo.output()).toContain('expected true or false')
-  await run(embedded, `npx quorate --endpoints ${url}/quorate config set shop/ sale=true`)
-  await expect.poll(async () => (await fetch(url)).text(), SLOW).toContain('Sale: 20% off')
-  expect(await run(embedded, `npx quorate --endpoints ${url}/quorate config get shop/`)).toContain(
-    '(default)',
-  )
-  expect((await fetch(`${url}/quorate/ui`)).status).toBe(200)
+  const second = join(dir, 'second')
+  expect(existsSync(join(second, '.gitignore'))).toBe(true)
+  await run(second, 'npx tsc')
 })
 
 test('a failed installation leaves nothing behind', async () => {

@@ -79,7 +79,7 @@ test("the guide's example writes a key and watches it", async () => {
   expect(await response.text()).toBe('hello')
 })
 
-describe.each(['whole', 'prefixed', 'embedded'])('the %s binding', (via) => {
+describe.each(['whole', 'prefixed'])('the %s binding', (via) => {
   test.each(['json', 'protobuf'])('watches a large value in %s', async (encoding) => {
     const kv = { key: b64(`shop/${via}/${encoding}`), value: b64('v'.repeat(300_000)) }
     const watch = await openWatch(via, encoding)

@@ -14,7 +14,6 @@ import { withDeferredSignals } from '../signals.ts'
 import { runCommand } from '../spawn.ts'
 
 interface CreateOptions {
-  readonly embedded?: boolean
   readonly install: boolean
   readonly start?: boolean
 }
@@ -31,15 +30,14 @@ export function register(program: Command): void {
 Installs the dependencies with the package manager that ran this command. In a terminal, it then
 starts the app.`),
     )
-    .option('--embedded', 'embed the cluster in the Worker instead of using a service binding')
     .option('--no-install', 'only write the files')
     .option('--start', 'start the app even without a terminal')
     .option('--no-start', 'do not start the app')
     .action(create)
-  example(command, 'quorate create my-app', 'quorate create my-app --embedded --no-start')
+  example(command, 'quorate create my-app', 'quorate create my-app --no-start')
 }
 
-async function create(dir: string, { embedded, install, start }: CreateOptions): Promise<void> {
+async function create(dir: string, { install, start }: CreateOptions): Promise<void> {
   const app = resolve(dir)
   const name = basename(app)
   if (!/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(name) || name === 'quorate')
@@ -60,7 +58,7 @@ async function create(dir: string, { embedded, install, start }: CreateOptions):
     try {
       warn(`Creating ${name} in ${app}\n`)
       writeManifest(app, manager, await ownPackages(app, signal), needsNode)
-      copyTemplate(app, embedded ? 'embedded' : 'binding', manager)
+      copyTemplate(app, manager)
       if (needsNode) warn(`Wrangler does not run on Node ${node}, so the app gets a newer Node.\n`)
       if (!install) return
       warn(`Installing dependencies with ${manager}\n`)

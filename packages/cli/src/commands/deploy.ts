@@ -165,16 +165,15 @@ function buildPlan(command: Command, options: DeployOptions): Plan {
   const selected = selectedEnvironment(environmentFlag(command))
   if (selected === LOCAL) throw usageError('to run the local cluster, use: quorate dev')
   const deployment = findDeployment(selected)
-  const { key, environment, account, service, isEmbedded } = deployment
+  const { key, environment, account, service } = deployment
   const saved = readLogin(key)
-  const used = isEmbedded ? undefined : (service ?? saved?.service)
+  const used = service ?? saved?.service
   const name = options.name ?? used ?? defaultWorker(deployment)
   const target = {
     ...{ name, deployment, environment, account },
     isProduction: isProduction(deployment, name),
     login: saved?.service === name ? saved : undefined,
-    // Quorate's own repository looks like an app that embeds a cluster.
-    isEnvironmentWorker: isEmbedded ? name === key.app : used ? name === used : !saved,
+    isEnvironmentWorker: used ? name === used : !saved,
   }
   const globals = globalsOf(command)
   const { clusterName: cluster = deployment.cluster ?? DEFAULT_CLUSTER } = globals

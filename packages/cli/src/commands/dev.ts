@@ -1,10 +1,9 @@
 /** Runs a local cluster. */
 import { once } from 'node:events'
 import { readdirSync, watch } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connectPassive } from '@quorate/client/internal'
-import { checkWrangler } from '@quorate/server/toolchain'
 import { type Command, Option } from 'commander'
 import { findProjectFile, loadProject } from '../config/project.ts'
 import { APPLY_BY_HAND, syncProject } from '../config/sync.ts'
@@ -13,7 +12,6 @@ import { example } from '../help.ts'
 import { warn } from '../output/terminal.ts'
 import { boundClusterUrl, defaultDataDir, isRemoteDev, projectSetup } from '../project/local.ts'
 import { usageError } from '../ranges.ts'
-import { withDeferredSignals } from '../signals.ts'
 import { runCommand } from '../spawn.ts'
 
 /** Long enough for a new cluster's first election on a busy machine, in milliseconds. */
@@ -77,10 +75,6 @@ async function runDev(
   if (options === null) return
   const appEnv = { ...process.env, CLOUDFLARE_ENV: project.environment }
   const hasApp = app.length > 0 || process.connected
-  if (hasApp && project.embedsCluster && !options.service) {
-    if (basename(app[0] ?? '') === 'wrangler') return runEmbedded(app, appEnv)
-    warn('This app embeds its own cluster, so it does not use the one that starts now.\n')
-  }
   // The server changes both of these.
   const [cwd, umask] = [process.cwd(), process.umask()]
   const stopping = new AbortController()
@@ -109,24 +103,6 @@ async function runDev(
     if (app.length > 0) await cluster.stop(await start(app, appEnv))
   }
   await once(process, 'beforeExit')
-}
-
-/** Runs Wrangler for an app that serves its own cluster at /quorate. */
-async function runEmbedded(app: readonly string[], env: NodeJS.ProcessEnv): Promise<void> {
-  checkWrangler('.')
-  const exited = new AbortController()
-  const run: Run = (words) => runCommand(words, { signal: exited.signal })
-  // Wrangler reports its address, which is not the configured one if that port was taken.
-  const onMessage = (message: unknown): void => {
-    const { event, ip, port } = Object(typeof message === 'string' ? JSON.parse(message) : message)
-    if (event !== 'DEV_SERVER_READY') return
-    const url = `http://${['0.0.0.0', '[::]'].includes(ip) ? 'localhost' : ip}:${port}/quorate`
-    void keepInSync(url, process.cwd(), exited.signal, run)
-  }
-  process.exitCode = await withDeferredSignals((signal) =>
-    runCommand(app, { env, signal, onMessage }),
-  )
-  exited.abort()
 }
 
 /**

@@ -27,7 +27,7 @@ export function register(program: Command): void {
         throw new CommandError(
           `no cluster with one process per member is running in ${dir}`,
           undefined,
-          'Start one with "quorate dev", or pass its --data-dir. Embedded clusters do not support faults.',
+          'Start one with "quorate dev", or pass its --data-dir.',
         )
       })
       const body = await text(response)

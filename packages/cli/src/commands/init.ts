@@ -18,7 +18,6 @@ import { usageError } from '../ranges.ts'
 interface InitOptions {
   readonly config?: boolean
   readonly wranglerConfig?: string
-  readonly embedded?: boolean
   readonly service?: string | true
   readonly appUser?: string
   readonly yes?: boolean
@@ -42,19 +41,16 @@ values file, and makes the deploy script publish the schema.
 Each --env adds that environment if it is missing. The other options then apply only to those.`),
     )
     .option('--config', 'add typed configuration (default: ask in a terminal)')
-    .option('--embedded', 'embed the cluster in the Worker instead of using a service binding')
     .option('--service [name]', `the Worker to bind to (default: ${DEFAULT_SERVICE}[-<env>])`)
     .option('--app-user <name>', `the user that the binding acts as (default: ${APP_USER})`)
     .option('-c, --wrangler-config <file>', 'path to the wrangler configuration file')
     .option('-y, --yes', 'apply the changes without any questions')
     .action(async ({ wranglerConfig: file, yes, ...options }: InitOptions) => {
-      const { embedded, service, appUser } = options
+      const { service, appUser } = options
       const { clusterName, env = [] } = globalsOf(command)
-      if (embedded && (service ?? appUser))
-        throw usageError('--embedded cannot be combined with --service or --app-user')
       if (typeof service === 'string' && env.length > 1)
         throw usageError('--service names the deployment of one environment. Pass one --env.')
-      const flags = { embedded, service, appUser, clusterName }
+      const flags = { service, appUser, clusterName }
       const before = findConfig(process.cwd(), file)
       const config = options.config ?? (!yes && (await asksForDefinition(before)))
       const setup = planSetup(before, env, { ...flags, config })
@@ -83,7 +79,6 @@ Each --env adds that environment if it is missing. The other options then apply 
     'quorate init',
     'quorate init --config',
     'quorate init --env staging --env production',
-    'quorate init --embedded --yes',
   )
 }
 

@@ -7,22 +7,16 @@ import { planSetup } from '../init/setup.ts'
 import { findConfig } from '../project/config.ts'
 import { TEMPLATE } from './packages.ts'
 
-export type Variant = 'binding' | 'embedded'
-
-/** Copies the common files and those of the variant into `app`, and sets it up as `init` does. */
-export function copyTemplate(app: string, variant: Variant, manager: string): void {
-  const folders = ['common', variant].map((name) => join(TEMPLATE, name))
-  for (const folder of folders) cpSync(folder, app, { recursive: true })
+/** Copies the template into `app`, and sets it up as `init` does. */
+export function copyTemplate(app: string, manager: string): void {
+  cpSync(TEMPLATE, app, { recursive: true })
   // npm leaves a .gitignore out of a package.
   renameSync(join(app, 'gitignore'), join(app, '.gitignore'))
-  const render = (file: string, from: readonly string[]) => {
-    const text = from.map((folder) => readFileSync(join(folder, file), 'utf8')).join('\n')
-    const named = text.replace('my-app', basename(app))
+  for (const file of ['README.md', 'wrangler.jsonc']) {
+    const named = readFileSync(join(app, file), 'utf8').replace('my-app', basename(app))
     writeFileSync(join(app, file), named.replaceAll('npm run', `${manager} run`))
   }
-  render('README.md', folders)
-  render('wrangler.jsonc', [app])
-  applyAll(planSetup(findConfig(app), [], { embedded: variant === 'embedded' }).edits)
+  applyAll(planSetup(findConfig(app), [], {}).edits)
 }
 
 /** Writes package.json, with the versions that Quorate itself is tested with. */

@@ -58,8 +58,7 @@ export async function clusterFindings(
     response = await fetch(`${url}/version`, { signal: signal() })
   } catch (error) {
     const isExplicit = command.parent?.getOptionValueSource('endpoints') !== 'default'
-    // Only warn if no endpoint was specified. An app with an embedded cluster runs nothing at the
-    // default endpoint.
+    // Only warn if no endpoint was specified, because the local cluster need not be running.
     const report = isExplicit ? failure : warning
     const finding = report(
       `Cannot reach ${url}: ${(error as Error).message}`,

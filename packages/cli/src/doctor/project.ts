@@ -109,15 +109,12 @@ function missingFindings({ name, data }: Environment, all: readonly Environment[
     return [warning('the Worker does not use Quorate', advice)]
   }
   const own = titlesIn(data)
-  // One environment may embed a cluster while another binds to a deployment.
-  if (own.length > 0 && hasMembers(data) !== hasMembers(model.data)) return []
+  const fix = hasMembers(model.data) ? 'Add it to this one.' : 'Run: quorate init'
   // Many projects never deploy the top level.
   const report = name === '' ? warning : failure
   return titlesIn(model.data)
     .filter((title) => !own.includes(title))
-    .map((title) =>
-      report(`${title} is missing`, 'Environments do not share bindings. Run: quorate init'),
-    )
+    .map((title) => report(`${title} is missing`, `Environments do not share bindings. ${fix}`))
 }
 
 function uninheritedFindings(config: Config, { name }: Environment): Finding[] {
@@ -131,11 +128,7 @@ function previewFindings(data: Config['data']): Finding[] {
   if (data.previews === undefined) return []
   const previews = Object(data.previews)
   const own = bindingsOf(previews)
-  if (
-    own.length === 0 &&
-    !hasMembers(previews) &&
-    (hasMembers(data) || bindingsOf(data).length > 0)
-  )
+  if (own.length === 0 && bindingsOf(data).length > 0)
     return [warning('previews have no binding to Quorate', 'Run: quorate init')]
   return own.flatMap(({ binding, service, props }) => {
     const { cluster, user, prefix = '', readOnly } = Object(props)
@@ -221,7 +214,7 @@ function memberFindings(data: Config['data']): Finding[] {
     findings.push(
       failure(
         'QuorateMember is not declared as a SQLite-backed class',
-        'Run "quorate init" to add the migration.',
+        'Add a migration with new_sqlite_classes = ["QuorateMember"].',
       ),
     )
   if (String(data.compatibility_date ?? '') >= KEEP_ALIVE_DATE)
@@ -235,7 +228,7 @@ function memberFindings(data: Config['data']): Finding[] {
     findings.push(
       warning(
         'enable_request_signal is not set, so a caller that has disconnected can still acquire a lock',
-        'Run "quorate init" to add the compatibility flag.',
+        'Add it to compatibility_flags.',
       ),
     )
   return [...findings, ...placementFindings(placementEnv(data.vars))]

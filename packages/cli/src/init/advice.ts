@@ -22,43 +22,27 @@ export function nextSteps(setup: Setup): string[] {
     ...(missing.length > 0 ? [`Install ${missing.join(' and ')}. See ${GUIDE}.`] : []),
     codeStep(setup),
     block('Start the app and a local cluster:', [`${manager} run dev`]),
-    ...when(hasPool && !setup.isEmbedded, testStep(setup)),
-    setup.isEmbedded
-      ? `The first deployment needs a root password. See ${GUIDE}.`
-      : deployStep(setup),
+    ...when(hasPool, testStep(setup)),
+    deployStep(setup),
     ...when(!setup.definition, 'To add typed configuration, run: npx quorate init --config'),
   ]
 }
 
-function codeStep({ app, config: { data }, definition, isEmbedded }: Setup): string {
+function codeStep({ app, config: { data }, definition }: Setup): string {
   if (FRAMEWORKS.some((name) => name in app.dependencies))
     return `Create a client in your server code. See ${page('guides/frameworks')}.`
   const main = resolve(app.dir, String(data.main ?? app.main ?? 'index.js'))
-  const client = `connect(${isEmbedded ? 'quorate.binding' : `env.${bindingsOf(data)[0]?.binding}`})`
+  const client = `connect(env.${bindingsOf(data)[0]?.binding})`
   const code = definition ? configExample(client, definition, main) : storeExample(client)
-  const mount =
-    'hono' in app.dependencies
-      ? ["app.all('/quorate/*', (c) => quorate.fetch(c.req.raw))"]
-      : [
-          "if (new URL(request.url).pathname.startsWith('/quorate/'))",
-          '  return quorate.fetch(request)',
-        ]
-  const [start, handler] =
-    'hono' in app.dependencies
-      ? [[], code.honoRoute]
-      : [['// In your fetch handler:'], code.handler]
+  const handler =
+    'hono' in app.dependencies ? code.honoRoute : ['// In your fetch handler:', ...code.handler]
   return block(`${code.title} in ${relative('', main)}:`, [
     "import { env } from 'cloudflare:workers'",
     "import { connect } from '@quorate/client'",
-    ...when(isEmbedded, "import { createQuorate } from 'quorate'"),
-    ...when(isEmbedded, "import { dashboard } from 'quorate/dashboard'"),
     ...code.imports,
     '',
-    ...when(isEmbedded, "const quorate = createQuorate(env, { path: '/quorate', dashboard })"),
     code.declaration,
     '',
-    ...start,
-    ...when(isEmbedded, ...mount),
     ...handler,
   ])
 }

@@ -14,8 +14,6 @@ interface Rule {
   readonly commands: string
   /** What goes before such a command. */
   readonly wrapper: string
-  /** What goes after the command's name. */
-  readonly flags?: string
   /** The script for an app that has none. Undefined if it is not known. */
   readonly initial: string | undefined
 }
@@ -31,11 +29,7 @@ const QUOTED = /"(?:\\.|[^"\\])*"|'[^']*'/g
 const BEFORE = /\bcd\s|\bCLOUDFLARE_ENV=|\s--mode\b/
 const AFTER = /^[^&;|]*\s(-c|--config|--cwd|--name)\b/
 
-export function planScripts(
-  app: App,
-  config: Config,
-  { isEmbedded, hasDefinition }: { readonly isEmbedded: boolean; readonly hasDefinition: boolean },
-): Changes {
+export function planScripts(app: App, config: Config, hasDefinition: boolean): Changes {
   const { manifest, dir } = app
   // The CLI reads only the configuration that Wrangler finds by itself.
   const canEdit = manifest !== undefined && configFile(dir) === config.file
@@ -46,7 +40,7 @@ export function planScripts(
   )
   let after = manifest ?? ''
   const deploy = deployRule(app, config)
-  for (const rule of [...devRules(app, isEmbedded), ...(hasDefinition ? [deploy] : [])]) {
+  for (const rule of [...devRules(app), ...(hasDefinition ? [deploy] : [])]) {
     const scripts = Object.entries({ [rule.name]: rule.initial, ...app.scripts })
     const planned = scripts.flatMap(([name, text]) =>
       rule.names.test(name) && text !== undefined && !remote.includes(name)
@@ -75,22 +69,20 @@ export function planScripts(
   return { edits: canEdit && after !== manifest ? [{ file, before: manifest, after }] : [], notes }
 }
 
-function devRules(app: App, isEmbedded: boolean): Rule[] {
+function devRules(app: App): Rule[] {
   const configs = ['vite', 'astro'].flatMap((tool) => toolConfig(app, tool) ?? [])
-  // The plugin starts a cluster, and `quorate dev` finds an embedded one only behind Wrangler.
-  if (configs.some((text) => isEmbedded || text.includes('quorate/vite'))) return []
-  const rule = {
-    name: 'dev',
-    names: /^(dev|start|preview)(:|$)/,
-    wrapper: 'quorate dev --',
-    initial: 'build' in app.scripts ? undefined : 'wrangler dev',
-  }
-  // The empty URL disables the data center lookup, which does not apply locally.
-  if (isEmbedded) return [{ ...rule, commands: 'wrangler dev', flags: ' --var QUORATE_TRACE_URL:' }]
+  // The plugin starts a cluster.
+  if (configs.some((text) => text.includes('quorate/vite'))) return []
   const servers =
     '(?:wrangler|next|react-router) dev|(?:astro|opennextjs-cloudflare) (?:dev|preview)'
   return [
-    { ...rule, commands: String.raw`${NPX}(?:${servers}|vite(?= *$| +(?:-|dev\b|preview\b)))` },
+    {
+      name: 'dev',
+      names: /^(dev|start|preview)(:|$)/,
+      commands: String.raw`${NPX}(?:${servers}|vite(?= *$| +(?:-|dev\b|preview\b)))`,
+      wrapper: 'quorate dev --',
+      initial: 'build' in app.scripts ? undefined : 'wrangler dev',
+    },
   ]
 }
 
@@ -110,8 +102,8 @@ function deployRule(app: App, config: Config): Rule {
   }
 }
 
-/** Only inserts words before and after a command's name, so the script keeps its structure. */
-function wrap(script: string, { commands, wrapper, flags = '' }: Rule): string {
+/** Only inserts words before a command, so the script keeps its structure. */
+function wrap(script: string, { commands, wrapper }: Rule): string {
   const masked = script.replace(QUOTED, (quoted) => '_'.repeat(quoted.length))
   const pattern = new RegExp(`${START}(${commands})(?![\\w-])`, 'g')
   return [...masked.matchAll(pattern)].reduceRight((text, match) => {
@@ -121,7 +113,6 @@ function wrap(script: string, { commands, wrapper, flags = '' }: Rule): string {
     if (BEFORE.test(script.slice(0, index)) || AFTER.test(masked.slice(end))) return text
     // The cluster would take the app's PORT, and a list option would take the next argument.
     const before = /\bPORT=/.test(variables) ? wrapper.replace('dev', 'dev --port 2379') : wrapper
-    const after = /^\s*($|[-&;|])/.test(masked.slice(end)) ? flags : ''
-    return `${text.slice(0, start)}${before} ${command}${after}${text.slice(end)}`
+    return `${text.slice(0, start)}${before} ${text.slice(start)}`
   }, script)
 }

@@ -90,7 +90,7 @@ export function servicePreviews(data: Config['data'], previews: Config['data']):
     })
 }
 
-export function bindingConflict({ file }: Config, name: string): CommandError {
+function bindingConflict({ file }: Config, name: string): CommandError {
   return new CommandError(
     `${relative('', file)} already has a different binding named ${name}`,
     undefined,

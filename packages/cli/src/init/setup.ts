@@ -1,6 +1,6 @@
 /** Plans everything that an app needs for Quorate. `init` and `create` both apply this plan. */
 import { dirname, relative } from 'node:path'
-import { bindingsOf, hasMembers } from '../project/binding.ts'
+import { bindingsOf } from '../project/binding.ts'
 import { type Addition, applyAdditions, type Config, lacksRpc } from '../project/config.ts'
 import { LOCAL } from '../project/deployment.ts'
 import { environmentNames, environmentOf } from '../project/environment.ts'
@@ -9,13 +9,11 @@ import { usageError } from '../ranges.ts'
 import { type App, readApp } from './app.ts'
 import { type Definition, planDefinition } from './definition.ts'
 import type { Changes } from './edit.ts'
-import { embeddedAdditions, embeddedEdits, embeddedPreviews } from './embedded.ts'
 import { planScripts } from './scripts.ts'
 import { type ServiceFlags, serviceAdditions, servicePreviews } from './service.ts'
 import { typeEdits } from './types.ts'
 
 export interface SetupFlags extends ServiceFlags {
-  readonly embedded?: boolean | undefined
   /** Whether to write a definition if the app has none. */
   readonly config?: boolean
 }
@@ -26,8 +24,6 @@ export interface Setup extends Changes {
   readonly config: Config
   /** Undefined if the app uses only the store. */
   readonly definition: Definition | undefined
-  /** Whether the top level, which local development uses, embeds its cluster. */
-  readonly isEmbedded: boolean
 }
 
 const RPC: Addition = { path: ['compatibility_flags'], entry: 'rpc' }
@@ -45,34 +41,28 @@ export function planSetup(before: Config, selected: readonly string[], flags: Se
   const existing = environmentNames(before)
   // The selected ones come last, so that the others do not copy their flags.
   const names = [...existing.filter((name) => !selected.includes(name)), ...new Set(selected)]
-  const kinds = existing.map((name) => embedsCluster(before, name))
-  const requested = flags.embedded ?? ((flags.service ?? flags.appUser) ? false : undefined)
   const config = names.reduce((current, name) => {
     const isTarget = selected.length === 0 || selected.includes(name)
-    const isEmbedded =
-      (isTarget ? requested : undefined) ??
-      embedsCluster(before, name) ??
-      requested ??
-      kinds.find((kind) => kind !== undefined)
     const environment = environmentOf(current, name)
-    const additions = isEmbedded
-      ? embeddedAdditions(current, environment, names)
-      : serviceAdditions(current, environment, isTarget ? flags : {}, selected.length > 0)
+    const additions = serviceAdditions(
+      current,
+      environment,
+      isTarget ? flags : {},
+      selected.length > 0,
+    )
     const placed = [...additions, ...(lacksRpc(environment.data) ? [RPC] : [])].map((item) => ({
       ...item,
       path: environment.pathOf(item.path),
     }))
-    return withPreviews(applyAdditions(current, placed), name, isEmbedded)
+    return withPreviews(applyAdditions(current, placed), name)
   }, before)
 
   const app = readApp(dirname(config.file))
-  const isEmbedded = embedsCluster(config, '') === true
   const definition = planDefinition(app, config, flags.config)
-  const scripts = planScripts(app, config, { isEmbedded, hasDefinition: definition !== undefined })
+  const scripts = planScripts(app, config, definition !== undefined)
   const { file, text: after } = config
   const edits = [
     ...(after === before.text ? [] : [{ file, before: before.text, after }]),
-    ...embeddedEdits(config),
     ...(definition?.edits ?? []),
     ...typeEdits(app, config),
     ...scripts.edits,
@@ -84,19 +74,13 @@ export function planSetup(before: Config, selected: readonly string[], flags: Se
       return missing ? `env.${name} does not inherit ${missing}. ${addThem(config)}` : []
     })
   const notes = [...(definition?.notes ?? []), ...lacking, ...scripts.notes]
-  return { app, config, definition, isEmbedded, edits, notes }
+  return { app, config, definition, edits, notes }
 }
 
 const addThem = ({ file }: Config) => `Add what it needs to ${relative('', file)}.`
 
-/** Returns undefined if the environment does not use Quorate. */
-function embedsCluster(config: Config, name: string): boolean | undefined {
-  const { data } = environmentOf(config, name)
-  return bindingsOf(data).length > 0 ? false : hasMembers(data) || undefined
-}
-
 /** Adds what an environment's previews need. Wrangler gives them none of the other bindings. */
-function withPreviews(config: Config, name: string, isEmbedded = false): Config {
+function withPreviews(config: Config, name: string): Config {
   const { data, pathOf } = environmentOf(config, name)
   const { services = [], ...others } = Object(data.previews)
   // An environment's own block replaces the top level's, whose other settings it would then lose.
@@ -105,7 +89,7 @@ function withPreviews(config: Config, name: string, isEmbedded = false): Config 
   const inherited = pathOf(['previews'])
   const path = name === '' || isShared ? inherited : ['env', name, 'previews']
   const previews = path.length === inherited.length ? Object(data.previews) : {}
-  const additions = isEmbedded ? embeddedPreviews(previews) : servicePreviews(data, previews)
+  const additions = servicePreviews(data, previews)
   return applyAdditions(
     config,
     additions.map((item) => ({ ...item, path: [...path, ...item.path] })),

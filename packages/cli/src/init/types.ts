@@ -1,7 +1,7 @@
 /** The part of the setup that declares the types of Quorate's bindings. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { bindingsOf, hasMembers } from '../project/binding.ts'
+import { bindingsOf } from '../project/binding.ts'
 import type { Config } from '../project/config.ts'
 import type { App } from './app.ts'
 import type { Edit } from './edit.ts'
@@ -17,15 +17,9 @@ export function typeEdits({ dir, tsconfig }: App, { data }: Config): Edit[] {
     .flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)))
     .filter((file) => file.endsWith('.d.ts'))
     .map((file) => ({ file, before: readFileSync(file, 'utf8') }))
-  const types = [
-    ...bindingsOf(data).map(({ binding }) => [binding, "import('@quorate/client').Binding"]),
-    ...(hasMembers(data)
-      ? [['MEMBERS', "DurableObjectNamespace<import('quorate').QuorateMember>"]]
-      : []),
-  ]
-  const members = types
-    .filter(([name]) => !files.some(({ before }) => before.match(`\\b${name}\\??:`)))
-    .map((pair) => pair.join(': '))
+  const members = bindingsOf(data)
+    .filter(({ binding }) => !files.some(({ before }) => before.match(`\\b${binding}\\??:`)))
+    .map(({ binding }) => `${binding}: import('@quorate/client').Binding`)
   if (members.length === 0) return []
   // A second declaration would conflict with the one that Wrangler adds when it next runs.
   const generated = files.find(({ before }) => GENERATED.test(before))

@@ -13,7 +13,7 @@ export function bindingsOf(data: Config['data']) {
   return listAt(data, ['services']).filter((entry) => entry?.entrypoint === ENTRYPOINT)
 }
 
-/** Reports whether an environment's settings embed a cluster. */
+/** Reports whether an environment's settings are those of Quorate's own Worker. */
 export function hasMembers(data: Config['data']): boolean {
   const objects = listAt(data, ['durable_objects', 'bindings'])
   return objects.some((entry) => entry?.class_name === 'QuorateMember')

@@ -9,12 +9,11 @@ import { CommandError } from '../errors.ts'
 type Table = Readonly<Record<string, unknown>>
 
 /**
- * A list entry to append, such as `{ path: ['migrations'], entry: { tag: 'v1' } }`, or pairs to
- * add to a table, which may not exist yet. A string entry goes in a top-level list.
+ * A list entry to append, such as `{ path: ['services'], entry: { binding: 'A' } }`. A string entry
+ * goes in a top-level list.
  */
 export interface Addition {
   readonly path: readonly string[]
-  readonly isTable?: boolean
   readonly entry: string | Readonly<Record<string, string | object>>
 }
 
@@ -116,22 +115,18 @@ function tryParseConfig(file: string, text: string): Table | undefined {
   }
 }
 
-function withEntry(data: Table, { path, entry, isTable = false }: Addition): Table {
+function withEntry(data: Table, { path, entry }: Addition): Table {
   const [last = '', ...rest] = path.toReversed()
   const parent = rest.reduceRight<Record<string, unknown>>((at, name) => {
     at[name] ??= {}
     return at[name] as Record<string, unknown>
   }, data)
-  parent[last] = isTable
-    ? { ...Object(parent[last]), ...Object(entry) }
-    : [...listAt(data, path), entry]
+  parent[last] = [...listAt(data, path), entry]
   return data
 }
 
-function addToJSON(text: string, { path, entry, isTable }: Addition): string[] {
-  const set = (current: string, [key, value]: readonly [string | number, unknown]) =>
-    setInJSON(current, [...path, key], value)
-  return [isTable ? Object.entries(entry).reduce(set, text) : set(text, [-1, entry])]
+function addToJSON(text: string, { path, entry }: Addition): string[] {
+  return [setInJSON(text, [...path, -1], entry)]
 }
 
 /** Sets a value in the style of the JSON text. The index -1 appends to a list. */
@@ -157,7 +152,6 @@ function addToTOML(text: string, addition: Addition): string[] {
   const lists = [...text.matchAll(new RegExp(`\\b${name}\\s*=\\s*\\[`, 'g'))]
   return [
     ...asBlock,
-    ...addToExistingTable(text, addition),
     ...lists.flatMap(({ index, 0: { length } }) =>
       closingBrackets(text, index + length).flatMap((end) => {
         const before = text.slice(0, end).trimEnd()
@@ -170,18 +164,6 @@ function addToTOML(text: string, addition: Addition): string[] {
   ]
 }
 
-/** Returns candidate edits for a table that has a header, or is written inline. */
-function addToExistingTable(text: string, { path, isTable, entry }: Addition): string[] {
-  if (!isTable || typeof entry === 'string') return []
-  const pairs = tomlPairs(entry)
-  const starts = new RegExp(`\\b${path.at(-1)}(\\].*\\r?\\n|\\s*=\\s*\\{)`, 'g')
-  return [...text.matchAll(starts)].flatMap(({ index, 0: { length } }) =>
-    [`${pairs.join('\n')}\n`, ` ${pairs.join(', ')},`, ` ${pairs.join(', ')} `].map(
-      (added) => text.slice(0, index + length) + added + text.slice(index + length),
-    ),
-  )
-}
-
 /** Returns the positions of the brackets that might close the list that starts at `from`. */
 function closingBrackets(text: string, from: number): number[] {
   return [...text.slice(from).matchAll(/\]/g)].slice(0, 50).map(({ index }) => from + index)
@@ -189,10 +171,10 @@ function closingBrackets(text: string, from: number): number[] {
 
 /** Formats an addition as TOML. */
 function tomlBlock(addition: Addition): string {
-  const { path, isTable, entry } = addition
+  const { path, entry } = addition
   const name = path.join('.')
   if (typeof entry === 'string') return `${name} = [${tomlValue(addition)}]\n`
-  return `${isTable ? `[${name}]` : `[[${name}]]`}\n${tomlPairs(entry).join('\n')}\n`
+  return `[[${name}]]\n${tomlPairs(entry).join('\n')}\n`
 }
 
 function tomlValue({ entry }: Addition): string {

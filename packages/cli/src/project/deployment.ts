@@ -27,7 +27,6 @@ export interface Deployment {
   readonly service: string | undefined
   /** The cluster that the binding names, unless that is the default one. */
   readonly cluster: string | undefined
-  readonly isEmbedded: boolean
 }
 
 /** Returns the nearest folder with a Wrangler file, or else with quorate.config.ts. */
@@ -69,7 +68,6 @@ export function findDeployment(name = ''): Deployment {
     account: setup.account,
     service,
     cluster: cluster === DEFAULT_CLUSTER ? undefined : cluster,
-    isEmbedded: setup.embedsCluster,
   }
 }
 

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
 import { warn } from '../output/terminal.ts'
-import { bindingsOf, hasMembers } from './binding.ts'
+import { bindingsOf } from './binding.ts'
 import { configFile, findConfig } from './config.ts'
 import {
   environmentNames,
@@ -43,7 +43,6 @@ export function projectSetup(flag?: string, app: readonly string[] = [], dir = '
     account: data.account_id ? String(data.account_id) : undefined,
     service: typeof service === 'string' ? service : undefined,
     cluster: String(Object(props).cluster ?? DEFAULT_CLUSTER),
-    embedsCluster: service === undefined && hasMembers(data),
   }
 }
 

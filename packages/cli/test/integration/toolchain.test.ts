@@ -11,18 +11,15 @@ const CLI = join(root, 'packages/cli/bin/quorate.js')
 const VITE = `import { quorate } from ${JSON.stringify(join(root, 'packages/cli/bin/vite.js'))}
 await quorate().configureServer({ config: { root: '.' } })`
 const BOUND = { services: [{ binding: 'Q', service: 'quorate', entrypoint: 'QuorateBinding' }] }
-const EMBEDDED = {
-  durable_objects: { bindings: [{ name: 'MEMBERS', class_name: 'QuorateMember' }] },
-}
 
-function createProject(version: string, config: object, fields = {}) {
+function createProject(version: string, fields = {}) {
   const cwd = realpathSync(temporaryDir(onTestFinished))
   const wrangler = fakePackage(cwd, 'wrangler', version, fields)
   const bin = join(cwd, 'node_modules/.bin')
   mkdirSync(bin)
   symlinkSync(join(wrangler, 'index.js'), join(bin, 'wrangler'))
   symlinkSync(join(root, 'node_modules/workerd'), join(cwd, 'node_modules/workerd'))
-  writeFileSync(join(cwd, 'wrangler.json'), JSON.stringify({ name: 'app', ...config }))
+  writeFileSync(join(cwd, 'wrangler.json'), JSON.stringify({ name: 'app', ...BOUND }))
   const PATH = [bin, process.env.PATH].join(delimiter)
   const env = { ...process.env, PATH, XDG_CONFIG_HOME: join(cwd, 'config') }
   const node = (...args: string[]) => promisify(execFile)(process.execPath, args, { cwd, env })
@@ -31,17 +28,16 @@ function createProject(version: string, config: object, fields = {}) {
 }
 
 test.each([
-  ['dev', BOUND, [CLI, 'dev']],
-  ['dev in an app that embeds a cluster', EMBEDDED, [CLI, 'dev', '--', 'wrangler', 'dev']],
-  ['deploy', BOUND, [CLI, 'deploy']],
-  ['the Vite plugin', BOUND, ['--input-type=module', '-e', VITE]],
-])('%s rejects an old Wrangler', async (_, config, args) => {
-  const { node, problem } = createProject('4.122.0', config)
+  ['dev', [CLI, 'dev']],
+  ['deploy', [CLI, 'deploy']],
+  ['the Vite plugin', ['--input-type=module', '-e', VITE]],
+])('%s rejects an old Wrangler', async (_, args) => {
+  const { node, problem } = createProject('4.122.0')
   await expect(node(...args)).rejects.toMatchObject({ code: 1, stderr: problem })
 })
 
-test.each([BOUND, EMBEDDED])('dev says if Wrangler needs a newer Node.js: %#', async (config) => {
-  const { node } = createProject('4.123.0', config, { engines: { node: '>=100.0.0' } })
+test('dev says if Wrangler needs a newer Node.js', async () => {
+  const { node } = createProject('4.123.0', { engines: { node: '>=100.0.0' } })
   await expect(node(CLI, 'dev', '--port', '0', '--', 'wrangler', 'dev')).rejects.toMatchObject({
     code: 1,
     stderr: expect.stringMatching(
@@ -51,12 +47,12 @@ test.each([BOUND, EMBEDDED])('dev says if Wrangler needs a newer Node.js: %#', a
 })
 
 test('doctor reports an old Wrangler', async () => {
-  const { node, problem } = createProject('4.122.0', BOUND)
+  const { node, problem } = createProject('4.122.0')
   await expect(node(CLI, 'doctor')).rejects.toMatchObject({ code: 5, stdout: problem })
 })
 
 test('if Wrangler fails after the members have started, other settings still work', async () => {
-  const { node } = createProject('4.123.0', BOUND)
+  const { node } = createProject('4.123.0')
   const dev = [CLI, 'dev', '--port', '0']
   const stderr = expect.stringContaining('Wrangler exited')
   await expect(node(...dev, '--members', '2')).rejects.toMatchObject({ code: 1, stderr })

@@ -18,15 +18,12 @@ const IGNORED = /^wrangler (dev|deploy --dry-run|types|whoami|and|cannot|configu
 
 /** The commands that are meant for the Worker in the current folder. All others are for Quorate. */
 const FOR_THE_FOLDER: Readonly<Record<string, readonly string[]>> = {
-  'docs/getting-started/workers.md': ['deploy', 'secret put SECRET'],
+  'docs/getting-started/workers.md': ['deploy'],
   'docs/guides/deploying.md': ['deploy', 'secret put SECRET'],
   'docs/guides/environments.md': ['deploy'],
   'docs/reference/cli.md': ['deploy --env staging'],
-  'examples/embedded/README.md': ['deploy'],
   'packages/cli/src/commands/config.ts': ['deploy --env staging'],
-  'packages/cli/src/target.ts': ['deploy'],
   'packages/cli/src/init/scripts.ts': ['deploy'],
-  'packages/cli/template/embedded/README.md': ['deploy', 'secret put SECRET'],
 }
 
 const PATHS = ['*.md', 'docs/*.json', 'src/*', 'packages/*/src/*', 'packages/cli/template/*']

@@ -71,10 +71,7 @@ export interface Transport {
   close(): void
 }
 
-/**
- * A service binding to the `QuorateBinding` entrypoint, or a Quorate instance embedded in your own
- * Worker with `createQuorate`.
- */
+/** A service binding to the `QuorateBinding` entrypoint. */
 export interface Binding {
   /** Calls the HTTP API with the binding's user, cluster and prefix. */
   fetch(input: string | URL | Request, init?: RequestInit): Promise<Response>

@@ -7,53 +7,47 @@ import { workerConfig, workerWithMembers } from '../../../../test/harness/minifl
 const entry = fileURLToPath(new URL('cached.worker.ts', import.meta.url))
 const vars = { QUORATE_MEMBERS: 'm1', QUORATE_TRACE_URL: 'data:,colo=SIN' }
 const QUORATE = { type: 'worker', worker: 'quorate', exportName: 'QuorateBinding' }
-const WORKERS = {
-  'a binding': () => [
+
+function start(): Miniflare {
+  const workers = [
     workerConfig('app', entry, { QUORATE }),
     workerWithMembers('quorate', './src/worker/index.ts', vars),
-  ],
-  'an embedded cluster': () => [workerWithMembers('app', entry, vars)],
+  ]
+  const options = { telemetry: { enabled: false }, workers }
+  return new Miniflare(options as ConstructorParameters<typeof Miniflare>[0])
 }
 
-test.each(Object.entries(WORKERS))(
-  'refreshes outlive their request with %s',
-  async (_, workers) => {
-    const options = { telemetry: { enabled: false }, workers: workers() }
-    const miniflare = new Miniflare(options as ConstructorParameters<typeof Miniflare>[0])
-    onTestFinished(() => miniflare.dispose())
-    const { origin } = await miniflare.ready
-    const app = async (path: string) => (await fetch(`${origin}/${path}`)).json()
-    const calls = async () => (await app('calls')) as { started: number; returned: number }
+test('refreshes outlive their request', async () => {
+  const miniflare = start()
+  onTestFinished(() => miniflare.dispose())
+  const { origin } = await miniflare.ready
+  const app = async (path: string) => (await fetch(`${origin}/${path}`)).json()
+  const calls = async () => (await app('calls')) as { started: number; returned: number }
 
-    await app('put/old')
-    expect(await Promise.all([app('read'), app('read'), app('read')])).toEqual([
-      'old',
-      'old',
-      'old',
-    ])
-    await app('put/new')
-    const before = await calls()
-    // This is past the latest time for a refresh. On a slow machine, the copy may also have expired.
-    await app('advance/3750')
-    await app('read')
-    await expect
-      .poll(calls)
-      .toSatisfy(({ started, returned }) => started > before.started && returned === started)
-    expect(await app('read')).toBe('new')
+  await app('put/old')
+  expect(await Promise.all([app('read'), app('read'), app('read')])).toEqual(['old', 'old', 'old'])
+  await app('put/new')
+  const before = await calls()
+  // This is past the latest time for a refresh. On a slow machine, the copy may also have expired.
+  await app('advance/3750')
+  await app('read')
+  await expect
+    .poll(calls)
+    .toSatisfy(({ started, returned }) => started > before.started && returned === started)
+  expect(await app('read')).toBe('new')
 
-    // A refresh that never finishes does not block the reads of other requests.
-    await app('put/newer')
-    await app('advance/5000')
-    await app('hang')
-    const { started } = await calls()
-    const controller = new AbortController()
-    const stuck = fetch(`${origin}/read`, { signal: controller.signal }).catch(() => {})
-    await expect.poll(async () => (await calls()).started).toBeGreaterThan(started)
-    controller.abort()
-    await stuck
-    await expect.poll(() => app('read')).toBe('newer')
-  },
-)
+  // A refresh that never finishes does not block the reads of other requests.
+  await app('put/newer')
+  await app('advance/5000')
+  await app('hang')
+  const { started } = await calls()
+  const controller = new AbortController()
+  const stuck = fetch(`${origin}/read`, { signal: controller.signal }).catch(() => {})
+  await expect.poll(async () => (await calls()).started).toBeGreaterThan(started)
+  controller.abort()
+  await stuck
+  await expect.poll(() => app('read')).toBe('newer')
+})
 
 describe('concurrent requests', () => {
   let miniflare: Miniflare
@@ -62,8 +56,7 @@ describe('concurrent requests', () => {
     (await fetch(`${origin}/${path}`, init)).json()
 
   beforeAll(async () => {
-    const options = { telemetry: { enabled: false }, workers: WORKERS['an embedded cluster']() }
-    miniflare = new Miniflare(options as ConstructorParameters<typeof Miniflare>[0])
+    miniflare = start()
     origin = (await miniflare.ready).origin
   })
   afterAll(() => miniflare.dispose())

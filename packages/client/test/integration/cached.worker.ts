@@ -1,14 +1,10 @@
-/** An app that reads a flag from a module-level cache, by binding or from an embedded cluster. */
+/** An app that reads a flag from a module-level cache, over a binding. */
 import { env } from 'cloudflare:workers'
-import { createQuorate } from '../../../../src/worker/embedded.ts'
 import { RangeRequest, RangeResponse } from '../../src/generated/messages.ts'
 import { type Binding, connect, defineConfig } from '../../src/index.ts'
 import { decode, encode } from '../../src/transport/protobuf.ts'
 
-export { QuorateMember } from '../../../../src/worker/embedded.ts'
-
-const { QUORATE } = env as { readonly QUORATE?: Binding }
-const binding = QUORATE ?? (createQuorate(env as never).binding as unknown as Binding)
+const { QUORATE: binding } = env as { readonly QUORATE: Binding }
 const { call } = binding as unknown as { call(...args: unknown[]): Promise<unknown> }
 
 /** The number of calls that the cache has started, and the number that have returned. */

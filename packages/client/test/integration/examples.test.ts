@@ -1,12 +1,10 @@
 /** Runs each example in workerd with its own configuration, and checks the claims in its README. */
 import { execFile, spawn } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
-import net from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { Miniflare } from 'miniflare'
-import { parse } from 'smol-toml'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { createTestHarness } from 'wrangler'
 import { launchBrowser } from '../../../../test/harness/browser.ts'
@@ -41,80 +39,11 @@ async function start(...configs: readonly string[]) {
   return { server, url: url.href.replace(/\/$/, ''), curl }
 }
 
-test.each(['embedded', 'discovery'])(
-  '%s: a lock is not granted to a waiter that has disconnected',
-  async (example) => {
-    const folder = join(root, 'examples', example)
-    const { compatibility_flags: flags = [] } = parse(
-      readFileSync(join(folder, 'wrangler.toml'), 'utf8'),
-    )
-    const { config } = workerWithMembers('app', join(folder, 'index.ts'), {})
-    const workers = [{ config: { ...config, compatibilityFlags: flags } }]
-    // Use Miniflare directly, because wrangler's dev server does not propagate disconnects.
-    const miniflare = new Miniflare({ telemetry: { enabled: false }, workers } as never)
-    onTestFinished(() => miniflare.dispose())
-    const { hostname, port, host, origin } = await miniflare.ready
-    const call = async (path: string, message: object) => {
-      const init = { method: 'POST', body: JSON.stringify(message) }
-      return (await fetch(`${origin}/quorate/v3/${path}`, init)).json() as Promise<{
-        readonly key: string
-        readonly count?: string
-      }>
-    }
-    const queueLength = async () =>
-      (await call('kv/range', { key: btoa('l/'), range_end: btoa('l0') })).count
-    await connect({ url: `${origin}/quorate` }).put('a', '1')
-    const name = { name: btoa('l') }
-    const { key } = await call('lock/lock', name)
-    const body = JSON.stringify(name)
-    const waiterSocket = net.connect(Number(port), hostname)
-    waiterSocket.write(
-      `POST /quorate/v3/lock/lock HTTP/1.1\r\nHost: ${host}\r\nContent-Length: ${body.length}\r\n\r\n${body}`,
-    )
-    await expect.poll(queueLength).toBe('2')
-    waiterSocket.resetAndDestroy()
-    await expect.poll(queueLength).toBe('1')
-    await call('lock/unlock', { key })
-    expect(await queueLength()).toBeUndefined()
-  },
-)
-
-test('embedded: counts every visit once, and serves the API under its path prefix', async () => {
-  const { url, curl } = await start('examples/embedded/wrangler.toml')
-  const visit = () => curl('/home')
-  expect(await visit()).toBe('Visit 1 of /home\n')
-  const visits = await Promise.all(Array.from({ length: 5 }, visit))
-  expect(visits.sort()).toEqual([2, 3, 4, 5, 6].map((n) => `Visit ${n} of /home\n`))
-
-  const body = JSON.stringify({ key: btoa('visits/home') })
-  const call = { method: 'POST', body }
-  const response = await fetch(`${url}/quorate/v3/kv/range`, call)
-  expect(await response.json()).toMatchObject({ kvs: [{ value: btoa('6') }] })
-  // A redirect stays under the path prefix.
-  expect(await (await fetch(`${url}/quorate/v3//kv/range`, call)).json()).toMatchObject({
-    kvs: [{ value: btoa('6') }],
-  })
-  const q = connect({ url: `${url}/quorate`, session: true })
-  onTestFinished(() => q.close())
-  const watcher = await q.watch('visits/home')
-  await visit()
-  for await (const { entry } of watcher) {
-    expect(entry?.text()).toBe('7')
-    break
-  }
-  // With no access control configured, as in a fresh deployment, other origins are rejected.
-  const crossOrigin = await fetch(`${url}/quorate/v3/kv/range`, {
-    ...call,
-    headers: { origin: 'https://example.com' },
-  })
-  expect(crossOrigin.status).toBe(403)
-})
-
-describe('embedded: the dashboard', () => {
-  /** Runs the example behind `https://app.example.com` if `isDeployed`, and on loopback if not. */
-  async function embedded(vars: Record<string, string>, isDeployed = false) {
-    const workers = [workerWithMembers('app', join(root, 'examples/embedded/index.ts'), vars)]
-    const upstream = isDeployed ? { upstream: 'https://app.example.com' } : {}
+describe("the dashboard of the examples' cluster", () => {
+  /** Runs Quorate behind `https://quorate.example.com` if `isDeployed`, and on loopback if not. */
+  async function startQuorate(vars: Record<string, string>, isDeployed = false) {
+    const workers = [workerWithMembers('quorate', './src/worker/main.ts', vars)]
+    const upstream = isDeployed ? { upstream: 'https://quorate.example.com' } : {}
     const miniflare = new Miniflare({
       telemetry: { enabled: false },
       workers,
@@ -124,20 +53,20 @@ describe('embedded: the dashboard', () => {
     return (await miniflare.ready).origin
   }
 
-  test('works under the path prefix, for the default cluster and a named one', async () => {
-    const mount = `${await embedded({})}/quorate`
+  test('works for the default cluster and a named one', async () => {
+    const origin = await startQuorate({})
     const browser = await launchBrowser()
     onTestFinished(() => browser.close())
-    expect((await fetch(`${mount}/clusters/default`, { method: 'POST' })).ok).toBe(true)
-    expect((await fetch(`${mount}/clusters/other`, { method: 'POST' })).ok).toBe(true)
+    expect((await fetch(`${origin}/clusters/default`, { method: 'POST' })).ok).toBe(true)
+    expect((await fetch(`${origin}/clusters/other`, { method: 'POST' })).ok).toBe(true)
     for (const [name, url] of [
-      ['default', mount],
-      ['other', `${mount}/clusters/other`],
+      ['default', origin],
+      ['other', `${origin}/clusters/other`],
     ] as const) {
       const q = connect({ url })
       await q.put(`first-in-${name}`, '1')
       const cli = [join(root, 'packages/cli/bin/quorate.js'), '--command-timeout', '1m']
-      const get = ['--endpoints', mount, '--cluster-name', name, 'get', `first-in-${name}`]
+      const get = ['--endpoints', origin, '--cluster-name', name, 'get', `first-in-${name}`]
       const { stdout } = await promisify(execFile)(process.execPath, [...cli, ...get])
       expect(stdout).toBe(`first-in-${name}\n1\n`)
       const page = await browser.newPage()
@@ -151,12 +80,12 @@ describe('embedded: the dashboard', () => {
       expect((await socket).url()).toContain(`${url.replace('http', 'ws')}/v3/session`)
       await q.put(`live-in-${name}`, '2')
       await page.getByText(`live-in-${name}`).first().waitFor()
-      expect(requested.filter((item) => !item.startsWith(`${mount}/`))).toEqual([])
+      expect(requested.filter((item) => !item.startsWith(`${origin}/`))).toEqual([])
     }
   })
 
   test('exposes nothing once deployed, until authentication is configured', async () => {
-    const origin = await embedded({}, true)
+    const origin = await startQuorate({}, true)
     const range = { method: 'POST', body: JSON.stringify({ key: 'AA==', range_end: 'AA==' }) }
     for (const [path, init] of [
       ['/ui', {}],
@@ -166,7 +95,7 @@ describe('embedded: the dashboard', () => {
       ['/v3/session', {}],
       ['/v3/kv/range', range],
     ] as const) {
-      const response = await fetch(`${origin}/quorate${path}`, init)
+      const response = await fetch(`${origin}${path}`, init)
       expect(response.status, path).toBe(403)
       expect(await response.text(), path).toContain('access to this deployment is not configured')
     }
@@ -174,7 +103,7 @@ describe('embedded: the dashboard', () => {
 
   test('serves the page but no data without a login, once a password is set', async () => {
     const password = 'correct horse'
-    const url = `${await embedded({ QUORATE_ROOT_PASSWORD: password }, true)}/quorate`
+    const url = await startQuorate({ QUORATE_ROOT_PASSWORD: password }, true)
     const headers = { authorization: `Basic ${btoa(`root:${password}`)}` }
     expect((await fetch(`${url}/clusters/default`, { method: 'POST', headers })).ok).toBe(true)
     await connect({ url, username: 'root', password }).put('a', 'secret')
@@ -250,11 +179,14 @@ describe.concurrent('over time', () => {
 
 // Runs alone: its servers exit if they cannot renew their 3 s lease in time.
 test('discovery: the gateway routes only to live servers', async () => {
-  const { url, curl } = await start('examples/discovery/wrangler.toml')
+  // The servers need Quorate's URL, and only the first Worker has one.
+  const { url, server: workers } = await start('wrangler.toml', 'examples/discovery/wrangler.toml')
+  const gateway = workers.getWorker('discovery')
+  const curl = async (path: string) => (await gateway.fetch(`http://gateway${path}`)).text()
   expect(await curl('/hello')).toBe('No servers for hello\n')
   const servers = [1, 2].map(() => {
     const file = join(root, 'examples/discovery/server.js')
-    const server = spawn(process.execPath, [file, 'hello', `${url}/quorate`], { stdio: 'ignore' })
+    const server = spawn(process.execPath, [file, 'hello', url], { stdio: 'ignore' })
     onTestFinished(() => void server.kill('SIGKILL'))
     return server
   })

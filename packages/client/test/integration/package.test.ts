@@ -4,7 +4,6 @@
  */
 import { execFileSync } from 'node:child_process'
 import {
-  copyFileSync,
   cpSync,
   existsSync,
   globSync,
@@ -162,7 +161,6 @@ declare namespace Cloudflare {
   interface Env {
     readonly CLUSTER_A: import('@quorate/client').Binding
     readonly CLUSTER_B: import('@quorate/client').Binding
-    readonly MEMBERS: DurableObjectNamespace<import('quorate').QuorateMember>
     readonly PASSWORD: string
     readonly QUORATE: import('@quorate/client').Binding
     readonly QUORATE_API_KEY: string
@@ -260,20 +258,17 @@ if (cluster) console.log((await cluster.connect().put('a', '1')).revision > 1n)`
   expect(run('node', 'test.js')).toBe('true\n')
 })
 
-test.each([
-  ['embedded', true],
-  ['discovery', false],
-])('the %s example bundles from the packages, with the dashboard: %s', async (name, hasUI) => {
-  const entry = join(project, `${name}.ts`)
-  copyFileSync(join(root, 'examples', name, 'index.ts'), entry)
-  const external = ['cloudflare:*', 'node:*']
+test("the Worker's classes bundle from the package", async () => {
+  const contents = "export { QuorateBinding, QuorateMember } from 'quorate'"
   const { outputFiles, warnings } = await build({
-    ...{ entryPoints: [entry], bundle: true, format: 'esm', write: false, external },
+    stdin: { contents, resolveDir: project },
+    bundle: true,
+    format: 'esm',
+    write: false,
+    external: ['cloudflare:*', 'node:*'],
   })
   expect(warnings).toEqual([])
   expect(outputFiles[0]?.text).toContain('extends DurableObject')
-  for (const part of ['<!doctype html>', 'text/css', 'sessionStorage'])
-    expect(outputFiles[0]?.text.includes(part), part).toBe(hasUI)
 })
 
 test.each([

@@ -1,0 +1,2 @@
+/** The `quorate` module. */
+export { QuorateBinding, QuorateMember } from './index.ts'
