@@ -70,7 +70,6 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
       'docs/reference/pricing.md',
       'docs/reference/metrics.md',
       'docs/reference/etcd-differences.md',
-      'docs/reference/session-protocol.md',
     ],
   },
   {

@@ -1,5 +1,5 @@
 /**
- * A minimal client for the session protocol (docs/reference/session-protocol.md). It batches all
+ * A minimal client for the session protocol (docs/internals/edge.md#sessions). It batches all
  * calls made in the same event loop turn into one message, and does not retry.
  */
 import { connect, type Socket } from 'node:net'

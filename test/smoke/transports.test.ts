@@ -4,7 +4,7 @@ import { on, once } from 'node:events'
 import { promisify } from 'node:util'
 import { Miniflare } from 'miniflare'
 import { expect, inject, onTestFinished, test } from 'vitest'
-import { connect } from '../../packages/client/src/index.ts'
+import { connectVia } from '../../packages/client/test/connect-via.ts'
 import { Client } from '../../packages/grpc/test/client.ts'
 import { b64, bytes, text } from '../harness/encoding.ts'
 import { workerConfig, workerWithMembers } from '../harness/miniflare.ts'
@@ -59,7 +59,7 @@ test('WebSocket: a watch receives a put', async () => {
 test('WebSocket: the client writes and reads over a session', async () => {
   const { url } = await sharedCluster()
   let httpCalls = 0
-  const q = connect({
+  const q = connectVia({
     url,
     session: true,
     fetch: (to, init) => {

@@ -178,7 +178,7 @@ class App {
   #connectTo(member: string) {
     const fetch = async (url: string | URL | Request, init?: RequestInit) =>
       edge.fetch(new Request(url, init) as never, this.#env, this.#ctx)
-    return connect({ url: `http://localhost/members/${member}`, session: false, fetch })
+    return connect({ url: `http://localhost/members/${member}`, fetch })
   }
 
   /** The copy's age is observed at the binding, so that it does not depend on the cache's claims. */

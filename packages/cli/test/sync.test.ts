@@ -16,7 +16,7 @@ function setUp(beforeTxn: () => unknown = () => {}) {
     if (String(url).endsWith('/txn')) await beforeTxn()
     return deployment.fetch(String(url), init)
   }
-  const q = connect({ url: LOCAL_ORIGIN, session: false, fetch })
+  const q = connect({ url: LOCAL_ORIGIN, fetch })
   const valuesFile = join(temporaryDir(onTestFinished), 'shop.json')
   /** Returns what was printed. Without `values`, there is no values file. */
   const sync = async (values?: object | string, definition: ConfigDefinition = NUMBERS) => {

@@ -562,7 +562,7 @@ export class Client {
   }
 
   /**
-   * Closes the client's watches, mirrors and session, and stops renewing its leases, so any locks
+   * Closes the client's watches and mirrors, and stops renewing its leases, so any locks
    * that it holds are lost. You do not need to close a client that uses none of these.
    *
    * ```ts

@@ -1,7 +1,6 @@
 /** Creates a client from its options. */
 
 import {
-  BOOLEAN,
   BYTES,
   check,
   DURATION,
@@ -28,7 +27,7 @@ import {
 } from './transport/binding.ts'
 import { Caller, type Credentials, type Scope } from './transport/caller.ts'
 import { HTTPTransport } from './transport/http.ts'
-import { SessionTransport } from './transport/session-transport.ts'
+import type { SessionTransport } from './transport/session-transport.ts'
 import type { Platform } from './transport/streams.ts'
 import type { Binding, RequestLocation, Transport } from './transport/transport.ts'
 
@@ -41,14 +40,6 @@ export interface ConnectOptions extends Credentials, Platform {
    * using it.
    */
   readonly urls?: readonly string[] | undefined
-  /**
-   * Whether to multiplex calls and watches over one WebSocket, which stays open from the first call
-   * until `close()`. Only Quorate supports this. Default: `false`.
-   *
-   * In Workers, a WebSocket belongs to a single request, so use this only in a Durable Object. If
-   * another object or request uses the client, it falls back to HTTP.
-   */
-  readonly session?: boolean | undefined
   /** The name of a cluster in a Quorate deployment. Omit it to use the default cluster. */
   readonly cluster?: string | undefined
   /**
@@ -60,7 +51,7 @@ export interface ConnectOptions extends Credentials, Platform {
   /** The default deadline for a call, including retries, in milliseconds. Default: 15,000. */
   readonly timeout?: number | undefined
   /**
-   * How long a watch or session may be silent before the client pings the server, in milliseconds.
+   * How long a connection may be silent before the client pings the server, in milliseconds.
    * If no reply arrives within a third of this time, the client reconnects. Default: 30,000.
    */
   readonly heartbeat?: number | undefined
@@ -88,7 +79,6 @@ const CONNECT_OPTIONS = object(
     username: STRING,
     password: (value, path) => typeof value === 'string' || invalid(`${path} must be a string`),
     token: is('a string or function', (value) => /string|function/.test(typeof value)),
-    session: BOOLEAN,
     fetch: FUNCTION,
     WebSocket: FUNCTION,
     ...CLIENT,
@@ -122,8 +112,15 @@ export function connect(...args: ConnectArguments): Client {
 
 type ConnectArguments = [ConnectOptions | Binding | (() => Binding), (BindingOptions | undefined)?]
 
-/** Checks the arguments of `connect`, and creates a client that calls through `CallerClass`. */
-export function createClient(CallerClass: typeof Caller, args: ConnectArguments): Client {
+/**
+ * Checks the arguments of `connect`, and creates a client that calls through `CallerClass`. With
+ * `SessionClass`, it opens a session to each URL.
+ */
+export function createClient(
+  CallerClass: typeof Caller,
+  args: ConnectArguments,
+  SessionClass?: typeof SessionTransport,
+): Client {
   const [target, bindingOptions = {}] = args
   const isBound = usesBinding(target)
   if (isBound) check('connect', args, { binding: () => {}, options: BINDING_OPTIONS })
@@ -132,7 +129,7 @@ export function createClient(CallerClass: typeof Caller, args: ConnectArguments)
   const { prefix = '', timeout = 15_000, heartbeat = 30_000 } = options
   const transports = isBound
     ? [new BindingTransport(() => resolveBinding(target), heartbeat, bindingOptions.near)]
-    : createTransports(target, heartbeat)
+    : createTransports(target, heartbeat, SessionClass)
   const scope = isBound ? async () => scopeOfBinding(resolveBinding(target)) : scopeOf(options)
   return new Client(
     new CallerClass(transports, options, timeout, scope),
@@ -163,7 +160,11 @@ function scopeOf(options: ConnectOptions): Scope {
   return () => Promise.resolve(scope)
 }
 
-function createTransports(options: ConnectOptions, heartbeat: number): Transport[] {
+function createTransports(
+  options: ConnectOptions,
+  heartbeat: number,
+  SessionClass: typeof SessionTransport | undefined,
+): Transport[] {
   const { url, urls = url === undefined ? [] : [url], cluster } = options
   if (urls.length === 0 || (url && options.urls)) invalid('connect: pass either url or urls')
   const { apiKey, username, password, token } = options
@@ -173,6 +174,6 @@ function createTransports(options: ConnectOptions, heartbeat: number): Transport
     invalid('connect: pass either username and password, or token')
   return urls.map((endpoint) => {
     const http = new HTTPTransport(endpoint, cluster, options, heartbeat)
-    return options.session ? new SessionTransport(http, options, heartbeat) : http
+    return SessionClass ? new SessionClass(http, options, heartbeat) : http
   })
 }

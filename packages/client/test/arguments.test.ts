@@ -25,7 +25,7 @@ function client(prefix = '') {
       responses: [{ response_put: {} }, { response_range: { kvs: [{ create_revision: '2' }] } }],
     })
   }
-  return { q: connect({ url, prefix, fetch, session: false }), sent }
+  return { q: connect({ url, prefix, fetch }), sent }
 }
 
 async function expectInvalid(call: () => unknown, subject: unknown = call): Promise<void> {
@@ -292,7 +292,7 @@ test('connect explains what is wrong with its target', async () => {
     ...[
       { url, password: 'p' },
       { url, username: 'u', token: 't' },
-      { url, session: 'false' },
+      { url, session: true },
     ],
   ])
     await expectInvalid(() => connect(untyped(options)), options)
@@ -325,7 +325,7 @@ test('an undefined setting counts as absent, and objects may come from another r
 test('json() names the key whose value is not JSON', async () => {
   const kvs = [{ key: btoa('limits'), value: btoa('{') }]
   const fetch = async () => Response.json({ header: { revision: '1' }, kvs })
-  const reading = connect({ url, fetch, session: false }).get('limits').json()
+  const reading = connect({ url, fetch }).get('limits').json()
   await expect(reading).rejects.toThrow(SyntaxError)
   await expect(reading).rejects.toThrow('key "limits"')
 })

@@ -81,7 +81,7 @@ const shed =
 const LATE = 'after 3005'
 const fallback = { dark: { $text: 'bundled' } }
 
-function reader(options?: CachedOptions, q = connect({ url, session: false })) {
+function reader(options?: CachedOptions, q = connect({ url })) {
   const flags = q.cached('flags/', options)
   /** Reads the flag, and describes the result and how long it took. It runs timers only if needed. */
   const read = async (): Promise<string> => {
@@ -688,7 +688,7 @@ describe('the shared cache', () => {
     [...entries].find(([key]) => !key.endsWith('/claim')) as [string, string]
 
   const shared = (prefix: string, options: ConnectOptions = {}, mode: CachedOptions = {}) =>
-    connect({ url, session: false, ...options }).cached(prefix, { shared: 'name', ...mode })
+    connect({ url, ...options }).cached(prefix, { shared: 'name', ...mode })
 
   test('only clients with the same endpoint, credentials, prefix and mode share values', async () => {
     sharedCache()

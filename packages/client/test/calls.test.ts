@@ -6,6 +6,7 @@ import { connect } from '../src/index.ts'
 import { Lock, Range, SetCacheLifetime, Snapshot } from '../src/rpc.ts'
 import { encode } from '../src/transport/protobuf.ts'
 import { Session } from '../src/transport/session.ts'
+import { connectVia } from './connect-via.ts'
 import {
   advanceTo,
   connectionRefused,
@@ -33,7 +34,7 @@ test('does not retry after a third of the timeout if the response has started to
     })
     return new Response(body)
   }
-  const q = connect({ url: 'http://far.test', timeout: 1500, session: false, fetch })
+  const q = connect({ url: 'http://far.test', timeout: 1500, fetch })
   const count = q.count({ prefix: '' })
   await advanceTo(1500)
   expect(await count).toBe(7)
@@ -48,7 +49,7 @@ test('does not retry a blocking call after a third of the timeout', async () => 
     await delay(5207)
     return Response.json({ version: '1' })
   }
-  const q = connect({ url: 'http://quorate.test', session: false, fetch })
+  const q = connect({ url: 'http://quorate.test', fetch })
   const response = q.call(SetCacheLifetime, { lifetime_ms: 0 }).catch((error: unknown) => error)
   await advanceTo(15_000)
   expect(await response).toMatchObject({ version: 1n })
@@ -177,7 +178,7 @@ test('a write has an unknown outcome if a proxy responds instead of Quorate', as
     url.endsWith('/version')
       ? new Response('{}', { headers: { 'quorate-version': '1' } })
       : new Response('<h1>Bad gateway</h1>', { status: 502 })
-  const q = connect({ url: 'http://proxy.test', timeout: 200, session: false, fetch })
+  const q = connect({ url: 'http://proxy.test', timeout: 200, fetch })
   for (const value of ['1', '2']) {
     const error = q.put('a', value).catch((thrown: unknown) => thrown)
     await vi.advanceTimersByTimeAsync(200)
@@ -191,7 +192,7 @@ test('falls back to HTTP if a WebSocket neither opens nor fails', async () => {
   const Silent = class extends EventTarget {
     close() {}
   } as unknown as typeof WebSocket
-  const q = connect({ url: 'http://half.test', session: true, fetch, WebSocket: Silent })
+  const q = connectVia({ url: 'http://half.test', session: true, fetch, WebSocket: Silent })
   onTestFinished(() => q.close())
   const first = q.count({ prefix: '' })
   await vi.advanceTimersByTimeAsync(1000)
@@ -199,7 +200,7 @@ test('falls back to HTTP if a WebSocket neither opens nor fails', async () => {
   expect(await q.count({ prefix: '' })).toBe(7)
 })
 
-test('with session: true, the first call waits for the session', async () => {
+test('the first call waits for the session', async () => {
   const fetch = vi.fn(async () => Response.json({}, { headers: { 'quorate-version': '1' } }))
   const send = vi.fn()
   const Slow = class extends EventTarget {
@@ -210,7 +211,7 @@ test('with session: true, the first call waits for the session', async () => {
     }
     close() {}
   } as unknown as typeof WebSocket
-  const q = connect({ url: 'http://slow.test', session: true, fetch, WebSocket: Slow })
+  const q = connectVia({ url: 'http://slow.test', session: true, fetch, WebSocket: Slow })
   const controller = new AbortController()
   const call = q.count({ prefix: '' }, { signal: controller.signal })
   await vi.advanceTimersByTimeAsync(0)
@@ -224,7 +225,7 @@ test('with session: true, the first call waits for the session', async () => {
 
 test('setting the clock back does not extend a call’s timeout', async () => {
   const fetch = () => Promise.reject(new TypeError('connect ECONNREFUSED'))
-  const q = connect({ url: 'http://away.test', timeout: 3000, session: false, fetch })
+  const q = connect({ url: 'http://away.test', timeout: 3000, fetch })
   const onEnd = vi.fn()
   q.count({ prefix: '' }).catch(onEnd)
   await vi.advanceTimersByTimeAsync(1000)
@@ -239,7 +240,7 @@ test('aborting one cached read does not abort the others', async () => {
     release = resolve
   })
   const fetch = () => released.then(() => Response.json({ header: { revision: 1 } }))
-  const flags = connect({ url: 'http://etcd.test', session: false, fetch }).cached('flags/', {
+  const flags = connect({ url: 'http://etcd.test', fetch }).cached('flags/', {
     maxStale: 1000,
   })
   const controller = new AbortController()
@@ -257,7 +258,7 @@ test('a cached read can have a longer timeout than the client’s default', asyn
       setTimeout(() => resolve(Response.json({ header: { revision: 1 } })), 600)
       signal?.addEventListener('abort', () => reject(signal.reason))
     })
-  const q = connect({ url: 'http://etcd.test', timeout: 300, session: false, fetch })
+  const q = connect({ url: 'http://etcd.test', timeout: 300, fetch })
   const read = q.cached('flags/', { maxStale: 1000 }).getAll({ timeout: 6000 })
   await vi.advanceTimersByTimeAsync(2000)
   expect(await read).toEqual([])
@@ -308,7 +309,7 @@ test('the next call retries a token provider that threw', async () => {
       throw new TypeError('no such file')
     })
   const fetch = async () => Response.json({ header, count: 7 })
-  const q = connect({ url: 'http://etcd.test', timeout: 0, session: false, fetch, token })
+  const q = connect({ url: 'http://etcd.test', timeout: 0, fetch, token })
   await expect(q.count({ prefix: '' })).rejects.toThrow('no such file')
   expect(await q.count({ prefix: '' })).toBe(7)
 })
@@ -316,7 +317,7 @@ test('the next call retries a token provider that threw', async () => {
 test('the next call retries a token provider that hung', async () => {
   const token = vi.fn(async () => 'good').mockReturnValueOnce(new Promise(() => {}))
   const fetch = async () => Response.json({ header, count: 7 })
-  const q = connect({ url: 'http://etcd.test', session: false, fetch, token })
+  const q = connect({ url: 'http://etcd.test', fetch, token })
   const onEnd = vi.fn()
   q.count({ prefix: '' }).catch(onEnd)
   await vi.advanceTimersByTimeAsync(60_000)
@@ -330,7 +331,7 @@ test('authentication fails over from a silent endpoint to the next', async () =>
       ? new Promise(() => {})
       : Response.json({ header, token: 'good', count: 7 })
   const urls = ['http://silent.test', 'http://etcd.test']
-  const q = connect({ urls, username: 'ann', password: 'secret', session: false, fetch })
+  const q = connect({ urls, username: 'ann', password: 'secret', fetch })
   const count = q.count({ prefix: '' })
   await vi.advanceTimersByTimeAsync(6000)
   expect(await count).toBe(7)
@@ -346,7 +347,7 @@ test.each(['read', 'write'])(
       return url.startsWith('http://silent') ? silence() : Response.json({ header })
     }
     const urls = ['http://silent.test', 'http://next.test']
-    const q = connect({ urls, timeout: 9000, session: false, fetch })
+    const q = connect({ urls, timeout: 9000, fetch })
     const call = kind === 'read' ? q.get('a') : q.put('a', '1')
     await advanceTo(9000)
     await call
@@ -364,7 +365,7 @@ test.each([
     attempts.push(now())
     return connectionRefused()
   }
-  const q = connect({ url: 'http://down.test', timeout: 6000, session: false, fetch })
+  const q = connect({ url: 'http://down.test', timeout: 6000, fetch })
   const failedAt = q.get('a').catch(now)
   await advanceTo(60_000)
   expect(attempts).toEqual(expected)
@@ -372,14 +373,14 @@ test.each([
 })
 
 test('a write that times out has an unknown outcome', async () => {
-  const q = connect({ url: 'http://silent.test', session: false, fetch: silence })
+  const q = connect({ url: 'http://silent.test', fetch: silence })
   const failure = q.put('a', '1', { timeout: 200 }).catch((error: unknown) => [now(), error])
   await advanceTo(60_000)
   expect(await failure).toMatchObject([200, { code: 'DEADLINE_EXCEEDED', outcome: 'unknown' }])
 })
 
 test('a write that was never sent has the outcome "not done" and is retryable', async () => {
-  const q = connect({ url: 'http://down.test', session: false, fetch: connectionRefused })
+  const q = connect({ url: 'http://down.test', fetch: connectionRefused })
   const error = q.put('a', '1', { timeout: 200 }).catch((thrown: unknown) => thrown)
   await advanceTo(200)
   expect(await error).toMatchObject({ code: 'UNAVAILABLE', outcome: 'not done', retryable: true })

@@ -44,7 +44,7 @@ export function setUp<Input, Output>(
     beforeWrite: async (): Promise<unknown> => undefined,
   }
   const send = (url: unknown, init?: RequestInit) => network.deployment.fetch(String(url), init)
-  const other = connect({ url: LOCAL_ORIGIN, session: false, fetch: send })
+  const other = connect({ url: LOCAL_ORIGIN, fetch: send })
   const fetch = async (url: unknown, init?: RequestInit) => {
     network.calls++
     if (String(url).endsWith('/settle')) {
@@ -65,7 +65,7 @@ export function setUp<Input, Output>(
       .replace(/(?<="cluster_id":")\d+/, (id) => network.clusterId ?? id)
     return new Response(body, response)
   }
-  const client = () => connect({ url: LOCAL_ORIGIN, session: false, fetch })
+  const client = () => connect({ url: LOCAL_ORIGIN, fetch })
   const q = client()
   const reported: Error[] = []
   const config = q.config(definition, { onError: (e) => reported.push(e), ...options })

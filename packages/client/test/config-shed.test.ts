@@ -7,13 +7,13 @@ import { Deployment, LOCAL_ORIGIN } from '../../../test/worker/deployment.ts'
 import { stubRuntime } from '../../../test/worker/identity/permissions/matrix-transports.ts'
 import { type Client, connect } from '../src/index.ts'
 import { APP } from './config-fixture.ts'
+import { connectVia } from './connect-via.ts'
 import { scriptedSockets } from './scripted.ts'
 
 afterEach(() => void vi.restoreAllMocks().unstubAllGlobals())
 
 const CLIENTS: Record<string, (d: Deployment) => Promise<Client>> = {
-  HTTP: async (d) =>
-    connect({ url: LOCAL_ORIGIN, session: false, fetch: (url, init) => d.fetch(url, init) }),
+  HTTP: async (d) => connect({ url: LOCAL_ORIGIN, fetch: (url, init) => d.fetch(url, init) }),
   async 'a binding'(d) {
     const binding = { ports: d.ports, env: {}, ctx: { waitUntil() {} }, props: {} }
     const call = (method: number, request: Uint8Array) =>
@@ -30,7 +30,7 @@ const CLIENTS: Record<string, (d: Deployment) => Promise<Client>> = {
     )
     // Only the check of the server's version may use HTTP.
     const fetch = () => d.fetch('/version')
-    return connect({ url: LOCAL_ORIGIN, session: true, fetch, WebSocket })
+    return connectVia({ url: LOCAL_ORIGIN, session: true, fetch, WebSocket })
   },
 }
 

@@ -6,6 +6,7 @@ import { type Client, connect } from '../src/index.ts'
 import * as etcd from '../src/rpc.ts'
 import { fromJSON, toJSON } from '../src/transport/json.ts'
 import { decode, encode } from '../src/transport/protobuf.ts'
+import { connectVia } from './connect-via.ts'
 import { BlockedWebSocket, now, quorateVersion } from './scripted.ts'
 
 export const TRANSPORTS = ['POST', 'WebSocket', 'session', 'binding'] as const
@@ -78,7 +79,7 @@ export class ExpiringServer {
     }
     const WebSocket = transport === 'POST' ? BlockedWebSocket : (Connecting as never)
     const session = transport === 'session'
-    return connect({ url: 'http://quorate.test', fetch: this.fetch, WebSocket, session })
+    return connectVia({ url: 'http://quorate.test', fetch: this.fetch, WebSocket, session })
   }
 
   /** Attaches every key to lease 1, so that a key such as `e/1` is an election's candidate. */

@@ -25,7 +25,7 @@ function scriptedLease(keepalive: () => Promise<Response> = renewed, grant = gra
     isRevoked = true
     return Response.json({ header })
   }
-  const q = connect({ url: 'http://etcd.test', session: false, fetch })
+  const q = connect({ url: 'http://etcd.test', fetch })
   const lease = q.lease(9)
   void lease.then(({ lost }) => lost.addEventListener('abort', () => (seen.lostAt = now())))
   return { q, lease, seen }
@@ -120,7 +120,7 @@ function slowCluster(delays: { readonly grant: number; readonly txn: number }) {
     const responses = [{ response_put: {} }, { response_range: { kvs: [key] } }]
     return Response.json({ header: { revision: 2 }, succeeded: true, responses })
   }
-  return connect({ url: 'http://etcd.test', session: false, fetch })
+  return connect({ url: 'http://etcd.test', fetch })
 }
 
 test('a lock takes one round trip, and is lost one TTL after it was requested', async () => {

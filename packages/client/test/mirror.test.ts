@@ -16,7 +16,7 @@ test('reports an empty prefix, and can be read for a change that follows a stall
   const send = (result: object) => void writer.write(bytes(`${JSON.stringify({ result })}\n`))
   const fetch = async (url: string) =>
     url.endsWith('/watch') ? new Response(readable) : Response.json({ header: { revision: 1 } })
-  const q = connect({ url: 'http://etcd.test', session: false, WebSocket: BlockedWebSocket, fetch })
+  const q = connect({ url: 'http://etcd.test', WebSocket: BlockedWebSocket, fetch })
   const sizes: number[] = []
   const mirror = await q.mirror('a', { onChange: () => sizes.push(mirror.size) })
   send({ header: { revision: 1 }, created: true })

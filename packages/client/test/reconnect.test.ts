@@ -16,7 +16,7 @@ async function setUp(transport: (typeof TRANSPORTS)[number]) {
   const server = new ExpiringServer()
   const q = server.connect(transport)
   onTestFinished(() => q.close())
-  // With `session: true`, this call waits for the session.
+  // If the client uses a session, this call waits for it.
   await q.get('none')
   return { server, q }
 }
@@ -114,7 +114,7 @@ test('an expired stream is reopened at the same endpoint', async () => {
     hosts.push(new URL(url).host)
     return server.fetch(url, init)
   }
-  const q = connect({ urls: ['http://a.test', 'http://b.test'], session: false, fetch })
+  const q = connect({ urls: ['http://a.test', 'http://b.test'], fetch })
   onTestFinished(() => q.close())
   server.expiringKeepAlives = 1
   await q.lease(9)

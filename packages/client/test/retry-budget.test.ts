@@ -19,7 +19,7 @@ function failing(reason: string, untilMs = Number.POSITIVE_INFINITY, urls = ['ht
     requests.push({ url: String(url), at: now(), headers: new Headers(init?.headers) })
     return now() < untilMs ? unavailable(reason) : Response.json({ header: { revision: '2' } })
   }
-  return { q: connect({ urls, session: false, fetch }), requests }
+  return { q: connect({ urls, fetch }), requests }
 }
 
 /** Runs the calls to their end, and returns their errors. */

@@ -1,8 +1,10 @@
 /** When a client opens and closes a session, on virtual time. */
 import { expect, test, vi } from 'vitest'
+import { Range } from '../src/generated/rpcs.ts'
 import { ClientMessage, ServerMessage } from '../src/generated/session.ts'
-import { connect } from '../src/index.ts'
 import { decode, encode } from '../src/transport/protobuf.ts'
+import { Session } from '../src/transport/session.ts'
+import { connectVia } from './connect-via.ts'
 import { advanceTo, now, quorateVersion, scriptedSockets, useVirtualTime } from './scripted.ts'
 
 useVirtualTime()
@@ -23,7 +25,13 @@ function client(options: { readonly session?: true } = {}) {
     server.session += responses.length
     socket.send(encode(ServerMessage, { responses }).slice().buffer)
   })
-  const q = connect({ url: 'http://quorate.test', heartbeat: 9000, fetch, WebSocket, ...options })
+  const q = connectVia({
+    url: 'http://quorate.test',
+    heartbeat: 9000,
+    fetch,
+    WebSocket,
+    ...options,
+  })
   const read = async (times: number): Promise<void> => {
     for (let i = 0; i < times; i++) expect(await q.get('a')).toBeNull()
     await vi.advanceTimersByTimeAsync(0)
@@ -39,7 +47,7 @@ test('a client uses HTTP by default, at any call rate', async () => {
   expect(server).toMatchObject({ http: 200, session: 0 })
 })
 
-test('with session: true, the session stays open until a pong is a third of the heartbeat late', async () => {
+test('a session stays open until a pong is a third of the heartbeat late', async () => {
   const { read, server, sockets } = client({ session: true })
   await read(1)
   await advanceTo(27_000)
@@ -47,4 +55,15 @@ test('with session: true, the session stays open until a pong is a third of the 
   await advanceTo(60_000)
   expect(server.pings).toEqual([9000, 18_000, 27_000, 36_000])
   expect(sockets).toMatchObject([{ closedAt: 39_000 }])
+})
+
+test('a socket that belongs to another request fails its call, and closes quietly', async () => {
+  const fail = () => {
+    throw new Error('Cannot perform I/O on behalf of a different request')
+  }
+  const socket = Object.assign(new EventTarget(), { readyState: 1, send: fail, close: fail })
+  const session = new Session(socket as never, undefined, 9000)
+  const call = session.call(Range, {}, { signal: new AbortController().signal } as never)
+  await expect(call).rejects.toMatchObject({ code: 'UNAVAILABLE', outcome: 'not done' })
+  session.close()
 })

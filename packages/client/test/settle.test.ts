@@ -34,7 +34,7 @@ function client(onSettle: (request: Body) => Response | Promise<Response>) {
     calls.push(call)
     return call.path === 'settle' ? onSettle(call.body) : Response.json({ header })
   }
-  return { q: connect({ url: 'http://quorate', session: false, fetch }), calls }
+  return { q: connect({ url: 'http://quorate', fetch }), calls }
 }
 
 /** Runs the timers, and returns the result or error of `call` with the time at which it ended. */

@@ -18,7 +18,7 @@ function receiving(body: object, status = 200) {
     url.endsWith('/kv/txn')
       ? Response.json({ header: { revision: '3' }, succeeded: true, ...body }, { status })
       : Response.json({ code: 7, message: 'etcdserver: permission denied' }, { status: 403 })
-  return connect({ url: 'http://etcd.test', fetch, session: false })
+  return connect({ url: 'http://etcd.test', fetch })
 }
 
 test.each([[[]], [[{ response_put: {} }]]])('the results %j are not a count', async (responses) => {

@@ -16,7 +16,7 @@ import {
 useVirtualTime()
 
 /** Options for a client that watches with POST requests. */
-const VIA_POST = { url: 'http://etcd.test', session: false, WebSocket: BlockedWebSocket }
+const VIA_POST = { url: 'http://etcd.test', WebSocket: BlockedWebSocket }
 
 const CREATED = '{"result":{"header":{"revision":"1"},"created":true}}'
 
@@ -175,7 +175,7 @@ function watchWithPongsUntil(ms: number) {
     }
   })
   const fetch = async () => quorateVersion()
-  const options = { url: 'http://quorate.test', session: false, heartbeat: 9000, fetch, WebSocket }
+  const options = { url: 'http://quorate.test', heartbeat: 9000, fetch, WebSocket }
   return { pings, starts, sockets, revisions: collectRevisions(connect(options).watch('a')) }
 }
 

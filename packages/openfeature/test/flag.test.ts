@@ -16,7 +16,6 @@ async function rejectersOf(flag: unknown): Promise<string[]> {
   const deployment = Deployment.single()
   const q = connect({
     url: LOCAL_ORIGIN,
-    session: false,
     fetch: (url, init) => deployment.fetch(String(url), init),
   })
   const { json } = await exportSchema({ definition, file: import.meta.filename })

@@ -21,7 +21,6 @@ async function setUp(flags: Record<string, unknown>, definition = FLAGS) {
   const network = { calls: 0, isDown: false }
   const q = connect({
     url: LOCAL_ORIGIN,
-    session: false,
     fetch: async (url, init) => {
       network.calls++
       // The client does not retry this error, which keeps the tests short.

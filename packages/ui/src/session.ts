@@ -1,7 +1,7 @@
 /** The dashboard's session: the cluster, the user, and the keys that the user may read. */
 
 import { type CallOptions, type Client, QuorateError } from '@quorate/client'
-import { type Cluster, connectPassive } from '@quorate/client/internal'
+import { type Cluster, connectPassive, connectSession } from '@quorate/client/internal'
 import { Authenticate, RoleGet, Status, UserChangePassword, UserGet } from '@quorate/client/rpc'
 import { type Raw, type Span, toRaw } from './keys/raw.ts'
 import { idleSince } from './parts/idle.ts'
@@ -162,7 +162,7 @@ async function open({ user, token, ranges: stored }: Login): Promise<Session | n
   const credentials = () => (token === undefined ? {} : { token: once(token, end) })
   return {
     ended,
-    client: connectPassive({ url: clusterURL, session: true, ...credentials() }),
+    client: connectSession({ url: clusterURL, ...credentials() }),
     member: (name) => connectPassive({ url: `${clusterURL}/members/${name}`, ...credentials() }),
     request: (path, init) => fetchOrThrow(`${clusterURL}${path}`, token, init),
     authorization: token,

@@ -28,9 +28,7 @@ import { type BindingProps, validateProps } from './props.ts'
 
 export type { BindingProps }
 
-/**
- * Per-call options. They match the fields of a session call (docs/reference/session-protocol.md).
- */
+/** Per-call options. They match the fields of `Call` in session.proto. */
 export interface BindingCallOptions {
   /**
    * The idempotency key: 16 random bytes. A write that is retried with the same key is applied

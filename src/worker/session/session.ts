@@ -1,6 +1,6 @@
 /**
  * A session multiplexes calls over one WebSocket that ends at the edge
- * (docs/reference/session-protocol.md). It holds no state that a client could lose. After a
+ * (docs/internals/edge.md#sessions). It holds no state that a client could lose. After a
  * disconnect, the client opens a new session and retries its open calls, reusing the request IDs of
  * writes.
  */

@@ -35,7 +35,7 @@ test('the first cluster keeps the binding until it is killed', async ({ dir }) =
     const flags = ['--port', `${port}`, '--members', '1', '--data-dir', join(dir, name)]
     const started = launch('node', [...SERVER, 'cluster', ...flags], env)
     const url = await waitForUrl(started)
-    await connect({ url, session: false, timeout: POLL.timeout }).put('name', name)
+    await connect({ url, timeout: POLL.timeout }).put('name', name)
     return started.output()
   }
   expect(await startNamed('first')).toContain('Binding      service "quorate"')

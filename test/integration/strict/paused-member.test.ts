@@ -10,7 +10,7 @@ test('cached reads see a settled write while the nearest member is paused', asyn
   const { url, inject } = await startStrict(onTestFinished, args, env)
   const headers = { authorization: `Basic ${btoa(`root:${PASSWORD}`)}` }
   expect((await fetch(`${url}/clusters/default`, { method: 'POST', headers })).ok).toBe(true)
-  const q = connect({ url, username: 'root', password: PASSWORD, session: false })
+  const q = connect({ url, username: 'root', password: PASSWORD })
   const value = async (cache: ReturnType<typeof q.cached>) => {
     const { entries, stale } = await cache.snapshot()
     return { value: entries.get('shop/checkout')?.text(), stale }

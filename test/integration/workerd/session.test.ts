@@ -1,8 +1,4 @@
-/**
- * Tests docs/reference/session-protocol.md, paragraph by paragraph, against a real cluster in
- * workerd.
- */
-
+/** Tests the session protocol (src/proto/session.proto) against a real cluster in workerd. */
 import { randomBytes } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'

@@ -1,6 +1,6 @@
 /**
  * The client's end of one session. It uses only the wire protocol
- * (docs/reference/session-protocol.md).
+ * (docs/internals/edge.md#sessions).
  */
 import { quorate } from '../../../packages/grpc/src/generated/session.js'
 import { type FaultCounts, violated } from '../../harness/faults.ts'

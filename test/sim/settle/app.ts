@@ -52,7 +52,7 @@ export class App {
     this.options = options
     this.isolate = new Isolate(world)
     this.module = this.evaluate()
-    this.q = this.module.connect({ url: URL, session: false, ...options.client })
+    this.q = this.module.connect({ url: URL, ...options.client })
   }
 
   /** Creates a cluster, and reports whether it exists. */

@@ -37,7 +37,6 @@ function setUp(env = {}) {
   m3.get('a')
   const q = connect({
     url: REMOTE_ORIGIN,
-    session: false,
     WebSocket: BlockedWebSocket,
     fetch: (url, init) => d.fetch(url, init),
   })

@@ -39,10 +39,7 @@ export function register(program: Command): void {
     .addHelpText('after', '\nRun "quorate dev --help" to list the options.')
     .action(async (_, { sync: url }: { readonly sync?: string }) => {
       if (url)
-        return syncProject(
-          connectPassive({ url, session: false, timeout: SYNC_TIMEOUT_MS }),
-          await loadProject(),
-        )
+        return syncProject(connectPassive({ url, timeout: SYNC_TIMEOUT_MS }), await loadProject())
       // Commander drops the "--" if no unknown option precedes it.
       const end = process.argv.indexOf('--')
       const app = end < 0 ? [] : process.argv.slice(end + 1)

@@ -31,7 +31,7 @@ async function setUp() {
     vi.unstubAllEnvs()
     vi.restoreAllMocks()
   })
-  const q = connect({ url: LOCAL_ORIGIN, session: false, fetch })
+  const q = connect({ url: LOCAL_ORIGIN, fetch })
   await q.put('_quorate/schemas/shop/', SCHEMA)
   const run = (line: string) => quorate(['--endpoints', LOCAL_ORIGIN, ...line.split(' ')])
   const push = (values: object, flags = '') => {

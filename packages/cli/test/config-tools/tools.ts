@@ -62,7 +62,7 @@ export function setUp(definition: ConfigDefinition) {
     return deployment.fetch(String(url), init)
   }
   vi.spyOn(transport, 'fetchWith').mockReturnValue(fetch)
-  const client = () => connect({ url: LOCAL_ORIGIN, session: false, fetch })
+  const client = () => connect({ url: LOCAL_ORIGIN, fetch })
   const q = client()
   const [keys, config] = [q.namespace(prefix), q.config(definition)]
   const stored = async () => {

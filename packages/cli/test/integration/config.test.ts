@@ -10,7 +10,7 @@ import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
 import { quorate, serve } from '../run.ts'
 
 const cluster = await sharedCluster()
-const q = connect({ url: cluster.url, session: false, timeout: 60_000 })
+const q = connect({ url: cluster.url, timeout: 60_000 })
 afterAll(() => q.close())
 const SCHEMA_KEY = '_quorate/schemas/shop/'
 const SHOP = z.object({

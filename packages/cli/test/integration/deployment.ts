@@ -36,7 +36,7 @@ export async function startDeployed(
   const env = { QUORATE_ROOT_PASSWORD: PASSWORD }
   const server = start([...args, ...flags], { direct: true, env })
   const url = await waitForUrl(server)
-  const q = connect({ url, username: 'root', password: PASSWORD, session: false, timeout: 60_000 })
+  const q = connect({ url, username: 'root', password: PASSWORD, timeout: 60_000 })
   await setUpAppUser(q, 'app')
   const [name = '', password = ''] = ANN.split(':')
   await q.call(UserAdd, { name, password })

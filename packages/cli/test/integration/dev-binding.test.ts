@@ -104,7 +104,7 @@ test("an app reads seeded data through its environment's binding, also after los
   const init = { method: 'POST', body: '{"key":"YXBwL2E="}', headers: { preview: 'yes' } }
   const denied = await fetch(`${READY.exec(output)?.[1]}/v3/kv/put`, init)
   expect(denied.headers.get('quorate-reason')).toBe('readOnlyBinding')
-  const q = connect({ url: /The app's cluster: (\S+)\/ui/.exec(output)?.[1] ?? '', session: false })
+  const q = connect({ url: /The app's cluster: (\S+)\/ui/.exec(output)?.[1] ?? '' })
   const schema = () => q.get('_quorate/schemas/app/').text()
   // Many editors save a file by replacing it.
   const file = join(project.cwd, 'src/fields.ts')

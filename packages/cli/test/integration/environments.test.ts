@@ -45,7 +45,7 @@ async function startEnvironment(dir: string, name: string) {
   const args = ['--port', '0', '--members', '1', '--data-dir', join(account, 'data')]
   const env = { QUORATE_ROOT_PASSWORD: password, QUORATE_ENVIRONMENT: name }
   const url = await waitForUrl(start(args, { direct: true, env }))
-  const q = connect({ url, username: 'root', password, session: false, timeout: 60_000 })
+  const q = connect({ url, username: 'root', password, timeout: 60_000 })
   return { name, account, password, url, q }
 }
 

@@ -89,7 +89,7 @@ async function diagnose(line: string | undefined, fault: RegExp): Promise<string
 /** Checks that the app's user can write, and that exactly these members have all the data. */
 async function expectHealthy(url: string, names: readonly string[]): Promise<void> {
   const [username, password] = ANN.split(':')
-  const client = connect({ url, username, password, session: false, timeout: 60_000 })
+  const client = connect({ url, username, password, timeout: 60_000 })
   const { revision } = await client.put('written', String(performance.now()))
   // This is a settled write that does not wait for caches and removed members to expire.
   const missing = async () => {

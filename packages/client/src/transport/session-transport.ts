@@ -1,12 +1,11 @@
 /**
- * The transport for a single URL with `session: true`. It keeps a session open from the first call
+ * The dashboard's transport for a single URL. It keeps a session open from the first call
  * until `close`, and falls back to HTTP while it has none.
  */
 
 import { sleep } from '../base/time.ts'
 import type { Input, Rpc } from '../base/wire.ts'
 import { Authenticate } from '../generated/rpcs.ts'
-import { isWorker } from './caller.ts'
 import type { HTTPTransport } from './http.ts'
 import { Session } from './session.ts'
 import type { Platform } from './streams.ts'
@@ -68,11 +67,8 @@ export class SessionTransport implements Transport {
 
   /** Opens a session if one is needed. Never rejects, because calls can fall back to HTTP. */
   #ensureSession(token: string | undefined): Promise<void> | undefined {
-    // The client is shared between requests or Durable Objects, and a session can serve only one.
-    if (this.#session?.isForeign) return undefined
     if (this.#isClosed || this.#session?.isReady || Date.now() < this.#retryAt) return undefined
-    // In a Worker, the wait would never end if the request that started it ended first.
-    if (this.#opening !== undefined) return isWorker ? undefined : this.#opening
+    if (this.#opening !== undefined) return this.#opening
     const settled = new AbortController()
     this.#opening = sleep(OPEN_WAIT_MS, settled.signal)
     void this.#connect(token).finally(() => {

@@ -1,5 +1,5 @@
 /**
- * The client side of a session (docs/reference/session-protocol.md), which multiplexes protobuf
+ * The client side of a session (docs/internals/edge.md#sessions), which multiplexes protobuf
  * calls over one WebSocket.
  */
 import { codeOf, describe, QuorateError, serverError } from '../base/errors.ts'
@@ -44,7 +44,6 @@ export class Session {
   #isOpen = false
   #isClosed = false
   #isDraining = false
-  #isForeign = false
   #token: string | undefined
   #nextId = 1
   #batch = emptyBatch()
@@ -85,11 +84,6 @@ export class Session {
   /** Whether the session accepts new calls. */
   get isReady(): boolean {
     return this.#isOpen && !this.#isClosed && !this.#isDraining
-  }
-
-  /** In Workers, whether a request or Durable Object that does not own the socket has used it. */
-  get isForeign(): boolean {
-    return this.#isForeign
   }
 
   call<Request, Response>(
@@ -217,7 +211,7 @@ export class Session {
       action(this.#socket)
       return true
     } catch {
-      this.#isForeign = this.#isDraining = true
+      this.#isDraining = true
       return false
     }
   }

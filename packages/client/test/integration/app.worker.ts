@@ -6,25 +6,7 @@ const { URL: url, PASSWORD: password } = env as unknown as Readonly<Record<strin
 const q = connect({ url, username: 'root', password })
 const { ROOMS } = env as unknown as { readonly ROOMS: DurableObjectNamespace<Room> }
 
-/** Clients with a session, by name. Requests and objects share them. */
-const shared = new Map<string, Client>()
-
-/** Writes `key`, and returns its version as a watch reports it. */
-async function writeWithSession(key: string): Promise<number | undefined> {
-  // The client would retry a stalled attempt after a third of this time, long after the test.
-  const client =
-    shared.get(key) ?? connect({ url, username: 'root', password, session: true, timeout: 1e7 })
-  shared.set(key, client)
-  const [watcher] = await Promise.all([client.watch(key), client.get(key)])
-  await client.put(key, '')
-  for await (const { entry } of watcher) return entry?.version
-}
-
 export class Room extends DurableObject {
-  write(key: string) {
-    return writeWithSession(key)
-  }
-
   /** Returns results that have been through the object's storage. */
   async results(key: string): Promise<unknown> {
     const keys = { prefix: key }
@@ -59,12 +41,6 @@ const routes: Readonly<Record<string, (q: Client, key: string) => Promise<unknow
     await q.put(`count/${key}`, String(before + 1), { if: lock.guard() })
     return before
   },
-  async objects(_, key) {
-    const versions = []
-    for (const name of 'aabab') versions.push(await ROOMS.getByName(name).write(key))
-    return versions
-  },
-  session: (_, key) => writeWithSession(key),
   async results(_, key) {
     const copies = await ROOMS.getByName('a').results(key)
     const readable = (_: string, value: unknown) => {

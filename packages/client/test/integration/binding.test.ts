@@ -183,7 +183,7 @@ test('a binding with a user has that user’s permissions', async () => {
   expect(created.status).toBe(200)
   expect(await callApp('ANN/get/a')).toMatchObject({ code: 'PERMISSION_DENIED' })
 
-  const admin = connect({ url, username: 'root', password, fetch, session: false })
+  const admin = connect({ url, username: 'root', password, fetch })
   await admin.call(UserAdd, { name: 'ann', password })
   await admin.call(RoleAdd, { name: 'writer' })
   const [key, range_end] = ['a', 'b'].map((text) => new TextEncoder().encode(text))

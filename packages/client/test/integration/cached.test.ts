@@ -1,6 +1,7 @@
 /** Cached reads against real servers. ../cached.test.ts checks the timing. */
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { type Client, connect } from '../../src/index.ts'
+import { connectVia } from '../connect-via.ts'
 import { type Server, targets } from './servers.ts'
 
 afterEach(() => void vi.useRealTimers())
@@ -11,8 +12,8 @@ describe.each(targets)('$name over $transport', ({ start, options }) => {
   let reader: Client
   beforeAll(async () => {
     server = await start()
-    writer = connect({ url: server.url, session: false })
-    reader = connect({ url: server.url, ...options })
+    writer = connect({ url: server.url })
+    reader = connectVia({ url: server.url, ...options })
   })
   afterAll(() => {
     reader.close()

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { bytes } from '../../../../test/harness/encoding.ts'
 import { type Client, connect, op } from '../../src/index.ts'
 import { LeaseRevoke, Lock } from '../../src/rpc.ts'
+import { connectVia } from '../connect-via.ts'
 import { type Server, targets } from './servers.ts'
 
 describe.each(targets)('$name via $transport', ({ start, options }) => {
@@ -10,7 +11,7 @@ describe.each(targets)('$name via $transport', ({ start, options }) => {
   let q: Client
   beforeAll(async () => {
     server = await start()
-    q = connect({ url: server.url, ...options })
+    q = connectVia({ url: server.url, ...options })
   })
   afterAll(() => {
     q.close()
@@ -91,7 +92,6 @@ describe.each(targets)('$name via $transport', ({ start, options }) => {
       const controller = new AbortController()
       const aborting = connect({
         url: server.url,
-        session: false,
         fetch: async (url, init) => {
           const response = await fetch(url, init)
           // The cluster has committed the transaction, but the client has not seen the response.
@@ -195,7 +195,6 @@ describe.each(targets)('$name via $transport', ({ start, options }) => {
       await q.put('lagging', 'new')
       const lagging = connect({
         url: server.url,
-        session: false,
         fetch: async (url, init) =>
           String(init.body).includes('"serializable":true') ? new Response(old) : fetch(url, init),
       })

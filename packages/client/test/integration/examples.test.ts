@@ -11,6 +11,7 @@ import { launchBrowser } from '../../../../test/harness/browser.ts'
 import { workerWithMembers } from '../../../../test/harness/miniflare.ts'
 import { copyOfRepository, npmBuild } from '../../../../test/harness/repository.ts'
 import { connect } from '../../src/index.ts'
+import { connectVia } from '../connect-via.ts'
 
 const root = copyOfRepository()
 
@@ -110,7 +111,7 @@ describe("the dashboard of the examples' cluster", () => {
     const page = await fetch(`${url}/ui`)
     expect(page.headers.get('content-security-policy')).toContain("default-src 'none'")
     for (const session of [false, true]) {
-      const q = connect({ url, session })
+      const q = connectVia({ url, session })
       onTestFinished(() => q.close())
       await expect(q.get('a')).rejects.toMatchObject({ reason: 'userEmpty' })
     }

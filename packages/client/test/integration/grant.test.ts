@@ -24,7 +24,7 @@ describe.each(clusters)('$name', ({ name, start }) => {
   let q: Client
   beforeAll(async () => {
     server = await start()
-    q = connect({ url: server.url, session: false })
+    q = connect({ url: server.url })
   })
   afterAll(() => {
     q.close()
@@ -42,7 +42,6 @@ describe.each(clusters)('$name', ({ name, start }) => {
     const firstApplied = Promise.withResolvers<void>()
     const client = connect({
       url: server.url,
-      session: false,
       timeout: 60_000,
       fetch: async (url, init) => {
         const kind = KINDS[url.split('/').at(-1) ?? '']
@@ -174,7 +173,7 @@ describe.each(clusters)('$name', ({ name, start }) => {
   test('stm grants nothing to keep the expiry of a key that it has read', async () => {
     await q.put('window', '', { ttl: HOUR })
     const fetch = vi.fn(globalThis.fetch)
-    await connect({ url: server.url, session: false, fetch }).stm(async (tx) => {
+    await connect({ url: server.url, fetch }).stm(async (tx) => {
       await tx.get('window')
       tx.put('window', '', { ttl: HOUR, keepTTL: true })
     })

@@ -1,13 +1,14 @@
 /** Messages, history and rollback, over each transport to Quorate. */
 import { afterAll, expect, test } from 'vitest'
 import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
-import { connect, op } from '../../src/index.ts'
+import { op } from '../../src/index.ts'
+import { connectVia } from '../connect-via.ts'
 import { rejection } from './rejection.ts'
 
 const { url } = await sharedCluster()
 const clients = [false, true].map((session) => ({
   session,
-  q: connect({ url, session, prefix: `${session}/` }),
+  q: connectVia({ url, session, prefix: `${session}/` }),
 }))
 afterAll(() => {
   for (const { q } of clients) q.close()

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { type Client, connect, op } from '../../src/index.ts'
 import { MemberList } from '../../src/rpc.ts'
+import { connectVia } from '../connect-via.ts'
 import { rejection } from './rejection.ts'
 import { type Server, targets } from './servers.ts'
 
@@ -15,7 +16,7 @@ describe.each(targets)('$name via $transport', ({ start, options }) => {
 
   beforeAll(async () => {
     server = await start()
-    q = connect({ url: server.url, ...options })
+    q = connectVia({ url: server.url, ...options })
   })
   afterAll(() => {
     q.close()
@@ -183,7 +184,7 @@ describe.each(targets)('$name via $transport', ({ start, options }) => {
     for (const consistency of ['linearizable', 'sequential'] as const)
       expect(await s.get('k', { consistency }).text()).toBe('1')
     await s.get('k', { consistency: 'serializable' })
-    const other = connect({ url: server.url, ...options }).namespace('test-/')
+    const other = connectVia({ url: server.url, ...options }).namespace('test-/')
     expect(await other.get('k', { minRevision: s.revision })).toBeNull()
     expect(other.revision).toBeGreaterThanOrEqual(s.revision)
   })

@@ -3,8 +3,9 @@
  * ../lease.test.ts checks the client's exact timing.
  */
 import { afterAll, beforeAll, describe, test, vi } from 'vitest'
-import { type Client, connect } from '../../src/index.ts'
+import type { Client } from '../../src/index.ts'
 import { LeaseGrant, LeaseTimeToLive } from '../../src/rpc.ts'
+import { connectVia } from '../connect-via.ts'
 import { type Server, targets } from './servers.ts'
 import { Wire } from './wire.ts'
 
@@ -18,7 +19,7 @@ describe.concurrent.each(targets)('$name via $transport', ({ start, options }) =
   let q: Client
   beforeAll(async () => {
     server = await start()
-    q = connect({ url: server.url, ...options })
+    q = connectVia({ url: server.url, ...options })
   })
   afterAll(() => {
     q.close()
@@ -55,7 +56,7 @@ describe.concurrent.each(targets)('$name via $transport', ({ start, options }) =
   }) => {
     const wire = await Wire.to(server.url)
     onTestFinished(() => wire.close())
-    const remote = connect({ url: wire.url, ...options })
+    const remote = connectVia({ url: wire.url, ...options })
     onTestFinished(() => remote.close())
     await remote.get('held')
     // The client counts from when it sends the grant, the server from when it receives it.
@@ -69,7 +70,7 @@ describe.concurrent.each(targets)('$name via $transport', ({ start, options }) =
   test('a lease survives connections that keep breaking', async ({ expect, onTestFinished }) => {
     const wire = await Wire.to(server.url)
     onTestFinished(() => wire.close())
-    const remote = connect({ url: wire.url, ...options })
+    const remote = connectVia({ url: wire.url, ...options })
     onTestFinished(() => remote.close())
     await using lease = await remote.lease(TTL)
     const cuts = setInterval(() => wire.cut(), 2000)
@@ -85,7 +86,7 @@ describe.concurrent.each(targets)('$name via $transport', ({ start, options }) =
   })
 
   test('closing a client stops its keepalives, watches and lock waits', async ({ expect }) => {
-    const closing = connect({ url: server.url, ...options })
+    const closing = connectVia({ url: server.url, ...options })
     const lease = await closing.lease(TTL)
     await closing.put('closing/a', '1', { lease })
     const mirror = await closing.mirror('closing/')

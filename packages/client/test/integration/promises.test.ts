@@ -6,6 +6,7 @@ import { bytes } from '../../../../test/harness/encoding.ts'
 import { workerConfig, workerWithMembers } from '../../../../test/harness/miniflare.ts'
 import { type ConnectOptions, connect, op } from '../../src/index.ts'
 import * as rpc from '../../src/rpc.ts'
+import { connectVia } from '../connect-via.ts'
 import { Network } from './network.ts'
 import { CASES, runCase } from './promises.ts'
 import { type Server, startEtcd } from './servers.ts'
@@ -74,7 +75,7 @@ async function callApp(path: string, body: object): Promise<unknown> {
 function byUrl(name: string, { app, root }: Logins, transport: 'WebSocket' | 'POST' | 'session') {
   const network = new Network()
   const platform = network.platform(transport !== 'POST')
-  const q = connect({ ...app, ...platform, session: transport === 'session' })
+  const q = connectVia({ ...app, ...platform, session: transport === 'session' })
   return runCase(name, q, network, connect(root))
 }
 
@@ -119,7 +120,7 @@ describe.concurrent('together', () => {
       await response.text()
       throw new TypeError('connection reset')
     }
-    const q = connect({ ...quorate.app, fetch: lossy, session: false })
+    const q = connect({ ...quorate.app, fetch: lossy })
     expect([await q.increment('app/once'), await q.get('app/once').text()]).toEqual([1, '1'])
     expect(sent).toBe(2)
   })

@@ -7,9 +7,9 @@ let original: SharedCluster
 let replacement: SharedCluster
 beforeAll(async () => {
   ;[original, replacement] = await Promise.all([sharedCluster(), sharedCluster()])
-  const q = connect({ url: original.url, session: false })
+  const q = connect({ url: original.url })
   for (let i = 0; i < 10; i++) await q.put('flags/dark', `old ${i}`)
-  await connect({ url: replacement.url, session: false }).put('flags/dark', 'new')
+  await connect({ url: replacement.url }).put('flags/dark', 'new')
 })
 
 /**
@@ -29,7 +29,6 @@ function client(): { readonly q: Client; readonly replace: () => void } {
   const q = connect({
     url: original.origin,
     cluster: original.name,
-    session: false,
     timeout: 6000,
     fetch: (url, init) => fetch(route(url), init),
     WebSocket: Socket,
@@ -65,7 +64,6 @@ test.each([
   )
   const q = connect({
     url: original.origin,
-    session: false,
     async fetch(url, init) {
       // Like etcd, ignore the extension.
       const body = JSON.stringify({ ...JSON.parse(String(init.body)), quorate_cache: undefined })

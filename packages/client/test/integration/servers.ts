@@ -3,7 +3,7 @@ import { etcdProgram } from '../../../../test/etcd/build.ts'
 import { Servers } from '../../../../test/etcd/servers.ts'
 import { start, temporaryDir, waitForUrl } from '../../../../test/harness/processes.ts'
 import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
-import type { ConnectOptions } from '../../src/index.ts'
+import type { ViaOptions } from '../connect-via.ts'
 
 export interface Server {
   readonly url: string
@@ -59,7 +59,7 @@ export async function startEtcd(): Promise<Server> {
 /** A kind of server and the transport that the client uses to reach it. */
 export interface Target extends ServerKind {
   readonly transport: string
-  readonly options: Pick<ConnectOptions, 'session'>
+  readonly options: Pick<ViaOptions, 'session'>
 }
 
 /** Servers that each listen on their own port. */

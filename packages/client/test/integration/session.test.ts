@@ -2,8 +2,9 @@
 import { setImmediate } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
-import { type Client, type ConnectOptions, connect } from '../../src/index.ts'
+import { type Client, connect } from '../../src/index.ts'
 import { Authenticate, UserAdd, UserChangePassword, UserGrantRole } from '../../src/rpc.ts'
+import { connectVia, type ViaOptions } from '../connect-via.ts'
 import { type Server, startEtcd, startQuorateWithAuth } from './servers.ts'
 import { Wire } from './wire.ts'
 
@@ -29,7 +30,7 @@ interface Seen {
   messages: number
 }
 
-function client(url: string, options: Omit<ConnectOptions, 'url'> = {}): { q: Client; seen: Seen } {
+function client(url: string, options: Omit<ViaOptions, 'url'> = {}): { q: Client; seen: Seen } {
   const seen: Seen = { calls: [], sockets: [], messages: 0 }
   class CountingWebSocket extends WebSocket {
     constructor(target: string, protocols: string[]) {
@@ -41,7 +42,7 @@ function client(url: string, options: Omit<ConnectOptions, 'url'> = {}): { q: Cl
       super.send(data)
     }
   }
-  const q = connect({
+  const q = connectVia({
     url,
     fetch: (target, init) => {
       seen.calls.push(target.replace(/.*\//, ''))

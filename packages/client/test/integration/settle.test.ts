@@ -6,6 +6,7 @@ import { start, temporaryDir, waitForUrl } from '../../../../test/harness/proces
 import { injectFault } from '../../../../test/harness/strict.ts'
 import { connect, SettleError } from '../../src/index.ts'
 import { MemberList, SetCacheLifetime } from '../../src/rpc.ts'
+import { connectVia } from '../connect-via.ts'
 import { startEtcd, targets } from './servers.ts'
 
 // This test waits for about half a minute, so it starts first.
@@ -17,7 +18,7 @@ test.concurrent('a write settles without a member that is cut off, whose old val
   const args = ['--separate', '--port', '0', '--data-dir', dir, '--replicas', 'oc']
   const env = { QUORATE_ROOT_PASSWORD: 'correct-horse' }
   const url = await waitForUrl(start(args, { direct: true, env }))
-  const root = { username: 'root', password: env.QUORATE_ROOT_PASSWORD, session: false }
+  const root = { username: 'root', password: env.QUORATE_ROOT_PASSWORD }
   const q = connect({ url, ...root })
   const names = async () => (await q.call(MemberList, {})).members.map(({ name }) => name)
   await expect.poll(names).toContain('replica-oc')
@@ -42,9 +43,9 @@ test.concurrent.for(targets.filter(({ name }) => name === 'Quorate'))(
   "another client's cache sees a write that was settled over $transport",
   async ({ start, options }) => {
     const { url } = await start()
-    using writer = connect({ url, ...options })
+    using writer = connectVia({ url, ...options })
     await writer.call(SetCacheLifetime, { lifetime_ms: 1000 })
-    const cache = connect({ url, session: false }).cached('flags/')
+    const cache = connect({ url }).cached('flags/')
     expect(await cache.get('flags/a')).toBeNull()
     await writer.put('flags/a', 'on', { settle: true })
     expect(await cache.get('flags/a').text()).toBe('on')

@@ -1,12 +1,7 @@
 /** The connections behind a watch. promises.ts has what a watch delivers. */
 import { afterAll, beforeAll, describe, test, vi } from 'vitest'
-import {
-  type Change,
-  type Client,
-  type ConnectOptions,
-  connect,
-  type Watcher,
-} from '../../src/index.ts'
+import type { Change, Client, Watcher } from '../../src/index.ts'
+import { connectVia, type ViaOptions } from '../connect-via.ts'
 import { BlockedWebSocket } from '../scripted.ts'
 import { clusters, type Server } from './servers.ts'
 import { Wire } from './wire.ts'
@@ -47,13 +42,13 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
     return server.stop()
   })
 
-  function client(options: ConnectOptions = {}): Client {
-    const q = connect({ url: server.url, timeout: 60_000, ...options })
+  function client(options: ViaOptions = {}): Client {
+    const q = connectVia({ url: server.url, timeout: 60_000, ...options })
     opened.push(q)
     return q
   }
 
-  async function throughWire(options: ConnectOptions): Promise<{ wire: Wire; q: Client }> {
+  async function throughWire(options: ViaOptions): Promise<{ wire: Wire; q: Client }> {
     const wire = await Wire.to(server.url)
     opened.push(wire)
     return { wire, q: client({ ...options, url: wire.url }) }

@@ -99,17 +99,6 @@ test('an aborted request does not affect later requests', async () => {
   expect(await callApp('keys/after')).toEqual({ result: 'on' })
 })
 
-test('a client with a session does not stall if Durable Objects share it', async () => {
-  expect(await callApp('objects/by-objects')).toEqual({ result: [1, 2, 3, 4, 5] })
-})
-
-test('a client with a session does not stall if requests share it', async () => {
-  for (const result of [1, 2, 3]) expect(await callApp('session/in-turn')).toEqual({ result })
-  const many = await Promise.all(Array.from({ length: 10 }, () => callApp('session/at-once')))
-  expect(many).toEqual(many.map(() => ({ result: expect.any(Number) })))
-  expect(await callApp('session/at-once')).toEqual({ result: 11 })
-})
-
 test('results survive RPC and storage', async () => {
   const entry = { key: 'cloned', keyBytes: 'cloned', value: 'new', revision: 'bigint', version: 2 }
   const previous = { key: 'cloned', value: 'old' }

@@ -6,7 +6,7 @@ import { startQuorate } from './servers.ts'
 test('writes above the limit fail without effect, and deletes still work', async () => {
   const server = await startQuorate({ QUORATE_MAX_WRITES_PER_SECOND: '1' })
   onTestFinished(() => server.stop())
-  const q = connect({ url: server.url, session: false })
+  const q = connect({ url: server.url })
   await q.put('first', 'v')
   const results = await Promise.allSettled(
     Array.from({ length: 100 }, async (_, i) => {

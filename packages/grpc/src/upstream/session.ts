@@ -1,5 +1,5 @@
 /**
- * A session with the cluster (docs/reference/session-protocol.md), which multiplexes many calls
+ * A session with the cluster (docs/internals/edge.md#sessions), which multiplexes many calls
  * over one WebSocket. Everything queued in one event loop iteration is sent as a single message.
  */
 

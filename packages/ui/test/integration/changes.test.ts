@@ -123,7 +123,7 @@ test('filters by prefix, appends older changes, and then announces new ones', as
 })
 
 test('hides keys with a lease unless asked, and filters by author', async () => {
-  const app = connect({ url, session: false, username: 'app', password: passwordOf('app') })
+  const app = connect({ url, username: 'app', password: passwordOf('app') })
   await app.put('noisy/a', '1', { message: 'By the app' })
   await q.put('noisy/b', '1', { message: 'By root' })
   const { ID: lease } = await q.call(rpc.LeaseGrant, { TTL: 3600n })

@@ -327,7 +327,7 @@ const BACKGROUND_TAB = `
 
 test('enables authentication in an open cluster, and shows a user only the readable keys', async () => {
   const { url } = await sharedCluster()
-  const q = connect({ url, session: false })
+  const q = connect({ url })
   await q.put('secret/a', 'a')
   await q.put('public/b', 'b')
   await q.call(UserAdd, { name: 'root', password: 'root-password' })

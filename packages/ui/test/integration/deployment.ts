@@ -48,7 +48,7 @@ export async function createCluster(origin: string, name: string): Promise<Deplo
   const response = await fetch(`${origin}/clusters/${name}`, { method: 'POST', headers: OWNER })
   if (!response.ok) throw new Error(`cannot create cluster ${name}: ${await response.text()}`)
   const url = name === 'default' ? origin : `${origin}/clusters/${name}`
-  const q = connect({ url, session: false, username: 'root', password: ROOT_PASSWORD })
+  const q = connect({ url, username: 'root', password: ROOT_PASSWORD })
   // The server adds the default cluster's replica itself.
   if (name !== 'default')
     await q.call(rpc.MemberAdd, { peerURLs: [replicaPeerURL(REPLICA_REGION)], isLearner: true })

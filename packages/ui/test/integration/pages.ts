@@ -103,7 +103,7 @@ function onErrorResponse(page: Page, report: (reason: string, details: string) =
 /** Gives the page the state that the login form leaves behind, which is faster than the form. */
 async function storeLogin(page: Page, url: string, user: string): Promise<void> {
   const cluster = url.replace(/\/ui(?:#.*)?$/, '')
-  const client = connect({ url: cluster, session: false })
+  const client = connect({ url: cluster })
   const { token } = await client.call(Authenticate, { name: user, password: passwordOf(user) })
   const item = JSON.stringify([`quorate ${cluster}`, JSON.stringify({ user, token })])
   // The window's name survives a reload, so the script does not undo a logout.
