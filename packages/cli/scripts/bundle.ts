@@ -30,7 +30,7 @@ Promise.withResolvers ??= function () {
 
 /** Adds the files that `quorate create` reads. */
 export function addTemplate(dist: string): void {
-  cpSync(join(root, 'packages/cli/template/common'), join(dist, 'template'), { recursive: true })
+  cpSync(join(root, 'packages/cli/template/app'), join(dist, 'template'), { recursive: true })
   // Tells `quorate create` that the registry's packages are ours. See scripts/packages.ts.
   if (process.env.QUORATE_RELEASE) writeFileSync(join(dist, 'published'), '')
 }

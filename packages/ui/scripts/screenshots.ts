@@ -11,9 +11,9 @@ import { SCHEMA_KEY_PREFIX } from '../../../src/schema/index.ts'
 import { launchBrowser } from '../../../test/harness/browser.ts'
 import { root, start, temporaryDir, waitForUrl } from '../../../test/harness/processes.ts'
 import { exportSchema } from '../../cli/src/config/export.ts'
-import { shop } from '../../cli/template/common/quorate.config.ts'
-import values from '../../cli/template/common/shop.json' with { type: 'json' }
-import { createApp } from '../../cli/template/common/src/app.ts'
+import { shop } from '../../cli/template/app/quorate.config.ts'
+import values from '../../cli/template/app/shop.json' with { type: 'json' }
+import { createApp } from '../../cli/template/app/src/app.ts'
 import { killMember } from '../test/integration/faults.ts'
 
 const PASSWORD = 'the password of all users'

@@ -16,7 +16,7 @@ const TARBALLS = {
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url))
 const isClone = import.meta.url.endsWith('.ts')
 
-export const TEMPLATE = here(isClone ? '../../template/common' : 'template')
+export const TEMPLATE = here(isClone ? '../../template/app' : 'template')
 
 /**
  * Returns the app's dependencies on Quorate. Only a build made by `npm run release` uses the

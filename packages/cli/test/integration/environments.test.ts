@@ -51,7 +51,7 @@ async function startEnvironment(dir: string, name: string) {
 
 function createApp(dir: string) {
   const cwd = join(dir, 'app')
-  cpSync(join(root, 'packages/cli/template/common'), cwd, { recursive: true })
+  cpSync(join(root, 'packages/cli/template/app'), cwd, { recursive: true })
   symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'))
   const fake = join(import.meta.dirname, 'fake-wrangler.ts')
   const wrangler = `#!/bin/sh\nexec '${process.execPath}' '${fake}' "$@"\n`

@@ -207,7 +207,7 @@ test('all TypeScript in the documentation compiles', () => {
     const dir = join(project, `page-${page}`)
     // A page imports its own quorate.config.ts if it shows one, and otherwise the template's.
     for (const file of ['quorate.config.ts', 'shop.json'])
-      cpSync(join(root, 'packages/cli/template/common', file), join(dir, file))
+      cpSync(join(root, 'packages/cli/template/app', file), join(dir, file))
     cpSync(join(dir, 'shop.json'), join(dir, 'settings.json'))
     const own = blocks.find((code) => code.startsWith('// quorate.config.ts'))
     if (own) writeFileSync(join(dir, 'quorate.config.ts'), own)
