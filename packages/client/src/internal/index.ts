@@ -1,7 +1,6 @@
 /** Code that the CLI and the dashboard share. It is not a public API, and can change. */
 
 export { trimApiKey } from '../base/check.ts'
-export { sleep } from '../base/time.ts'
 export {
   choiceOf,
   fallbacksOf,
