@@ -47,6 +47,7 @@ ${exec('packages/cli/test/integration/fake-wrangler.ts')}`,
 
 /** The rest of the app, around the code that `init` prints. */
 const appWith = (printed: string) => `import { Hono } from 'hono'
+const app = new Hono()
 ${printed}
 app.get('/write', async (c) => c.text(await config.set({ banner: 'Mine' }).then(() => 'written', (e) => e.code)))
 export default app
