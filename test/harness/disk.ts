@@ -294,7 +294,8 @@ export class Disk implements Sql {
   }
 
   private recordWrite(sql: string, bindings: readonly SqlValue[]): void {
-    if (this.maxBytes !== null && this.usedBytes > this.maxBytes) {
+    const maxBytes = this.maxBytes ?? Number.POSITIVE_INFINITY
+    if (Number.isFinite(maxBytes) && this.usedBytes > maxBytes) {
       this.threw = true
       throw new InjectedThrow('database or disk is full: SQLITE_FULL')
     }

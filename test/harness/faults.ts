@@ -1,4 +1,4 @@
-/** The names of all faults that a run counts. */
+/** The names of all faults and other events that a run counts. */
 export const FAULTS = [
   'request lost',
   'response lost',
@@ -38,6 +38,12 @@ export const FAULTS = [
   'leader moved by placement',
   'silent corruption',
   'alarm raised',
+  'compacted by revision',
+  'compacted periodically',
+  'quota raised NOSPACE',
+  'recovered from the quota',
+  'kept warm, then cooled down',
+  'slept without messages',
   'database full',
   'safe mode',
   'snapshot sender lost',

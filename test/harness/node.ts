@@ -104,6 +104,8 @@ export class SimNode {
   exactDelays = { commitMs: 0, alarmDelayMs: 0 }
   /** The number of alarms delivered. */
   alarms = 0
+  /** The virtual time of the last event. */
+  lastEventAt = 0
   /** The time that one event takes, in milliseconds. */
   serviceTimeMs = 0.05
   /** The mean time until a turn is durable, in milliseconds. */
@@ -300,6 +302,7 @@ export class SimNode {
       onDropped?.()
       return
     }
+    this.lastEventAt = loop.now
     trace.event(loop.now, label, this.object, incarnation.number)
     this.runHandler(() => fn(incarnation.member as SimMember))
     if (this.incarnation !== incarnation) return

@@ -5,9 +5,11 @@ import type { Membership } from '../../src/cluster/membership.ts'
 import { Errors } from '../../src/errors/index.ts'
 import type { Engine } from '../../src/member/engine/engine.ts'
 import type { Member } from '../../src/member/member.ts'
+import { Reserve } from '../../src/member/storage/reserve.ts'
 import { SqlLog } from '../../src/member/storage/sql-log.ts'
 import type { HistoryPage } from '../../src/mvcc/index.ts'
 import type { Ports, Sql } from '../../src/ports.ts'
+import { fromU64 } from '../../src/proto/int64.ts'
 import type { Entry } from '../../src/raft/index.ts'
 import { logIndex } from '../../src/types.ts'
 import { Disk } from './disk.ts'
@@ -40,6 +42,7 @@ const UNINITIALIZED: Inspection = {
   entryAt: () => null,
   appended: () => null,
   hashKV: () => null,
+  dataBytes: () => null,
   history: () => [],
   flush: () => {},
   longWork: null,
@@ -95,7 +98,12 @@ export function toSimMember(member: Member, ports: Ports): SimMember {
       ms: member.engine?.sleeper.meter.awakeMs(ports.clock.now()) ?? 0,
       times: member.engine?.sleeper.meter.wakes ?? 0,
     }),
-    membersVersion: () => member.membersVersion,
+    batchFields: () => ({
+      leader: member.leaderName,
+      boot: fromU64(member.boot),
+      membersVersion: member.membersVersion,
+      now: ports.clock.now(),
+    }),
     inspect: () => inspect(member, ports),
   }
 }
@@ -250,6 +258,10 @@ class LiveInspection implements Inspection {
       }
     })
     return pages
+  }
+
+  dataBytes(): number | null {
+    return this.engine.store.hasTwoStates ? null : new Reserve(this.sql).dataBytes
   }
 
   flush(): void {

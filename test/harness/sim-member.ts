@@ -33,6 +33,8 @@ export interface Inspection {
   readonly lastIndex: number
   readonly revision: number
   readonly compactRevision: number
+  /** Returns the database's size without the reserve, or null while it holds two states. */
+  dataBytes(): number | null
   /** The format of the first log entries, or 0 if the member is uninitialized. */
   readonly firstFormat: number
   /** Whether a full snapshot is being installed. The state is unusable until that finishes. */
@@ -93,7 +95,7 @@ export interface SimMember {
    * woken up. Stubs omit this method.
    */
   awake?(): { readonly ms: number; readonly times: number }
-  /** Returns the version of the member's address list. Stubs omit this method. */
-  membersVersion?(): number
+  /** Returns what the member adds to each batch of responses. Stubs omit this method. */
+  batchFields?(): quorate.member.IResponseBatch
   inspect(): Inspection
 }

@@ -87,10 +87,24 @@ export class Alarms {
   disarm(pauseClients: () => void, wasFull: boolean): void {
     this.stopped = true
     if (!this.enabled && !wasFull) return
-    const { loop, nodes } = this.world
+    const { loop } = this.world
     loop.run(loop.now + LOAD_MS)
     pauseClients()
     loop.run(loop.now + DRAIN_MS)
+    this.disarmAll()
+  }
+
+  /** Makes one attempt to disarm the alarms. `done` receives those that were active. */
+  requestDisarm(done: (alarms: readonly Alarm[]) => void = () => {}): void {
+    this.request(AlarmAction.Get, {}, (alarms) => {
+      for (const alarm of alarms) this.request(AlarmAction.Deactivate, alarm)
+      done(alarms)
+    })
+  }
+
+  /** Disarms alarms until none is left. */
+  disarmAll(): void {
+    const { loop, nodes } = this.world
     const until = loop.now + DISARM_TIMEOUT_MS
     let disarmed = false
     while (!disarmed) {
@@ -98,9 +112,8 @@ export class Alarms {
       // A member that has aborted too often raises NOSPACE only when it receives a write.
       const full = nodes.filter((node) => node.usable && (node.crashes?.full ?? 0) > 0)
       for (const node of full) this.client.invoke(PUT, node, 1, TIMEOUT_MS, () => {})
-      this.request(AlarmAction.Get, {}, (alarms) => {
+      this.requestDisarm((alarms) => {
         disarmed = alarms.length === 0 && full.length === 0
-        for (const alarm of alarms) this.request(AlarmAction.Deactivate, alarm)
       })
       loop.run(loop.now + 1000)
     }

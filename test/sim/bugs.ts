@@ -7,8 +7,9 @@
  * incarnations, and Raft drops messages from older terms before it checks the nonce.
  * test/raft/reads.test.ts covers that defense.
  */
+
+import type { SeedKind } from './kinds.ts'
 import type { Mutation } from './mutate.ts'
-import type { SeedKind } from './suite.ts'
 
 export interface Bug {
   readonly name: string
@@ -169,13 +170,15 @@ export const BUGS: readonly Bug[] = [
     'const sequence = view.getBigUint64(8)',
     'const sequence = this.#sequence',
   ),
-  bug(
-    'serve reads before an entry of the current term is committed',
-    200,
-    'raft/leader.ts',
-    '|| node.hasCommittedInTerm',
-    '|| true',
-  ),
+  {
+    name: 'serve reads before an entry of the current term is committed',
+    within: 200,
+    mutations: [
+      // One-round reads use the last index, which makes them safe without this rule.
+      { file: 'member/engine/options.ts', find: 'oneRound: true', replace: 'oneRound: false' },
+      { file: 'raft/leader.ts', find: '|| node.hasCommittedInTerm', replace: '|| true' },
+    ],
+  },
   bug(
     'persist the last appended index as the commit index',
     100,
@@ -1045,7 +1048,7 @@ export const BUGS: readonly Bug[] = [
     'revision(copy.revision + 1)',
   ),
   bugIn(
-    'settle',
+    'worst cases',
     "count a cached copy's age from the response",
     50,
     '../packages/client/src/cache/snapshot.ts',
@@ -1053,7 +1056,7 @@ export const BUGS: readonly Bug[] = [
     '      age: stopwatch(),\n',
   ),
   bugIn(
-    'settle',
+    'worst cases',
     'settle without a learner',
     50,
     'member/api/settle.ts',
@@ -1061,7 +1064,7 @@ export const BUGS: readonly Bug[] = [
     'members: membership.members.filter((m) => !m.learner).map(toAddress),',
   ),
   bugIn(
-    'settle',
+    'worst cases',
     'settle without a removed member',
     50,
     'member/api/settle.ts',
@@ -1069,7 +1072,7 @@ export const BUGS: readonly Bug[] = [
     'departing: [],',
   ),
   bugIn(
-    'settle',
+    'worst cases',
     'settle without a margin for clock drift',
     50,
     'etcd/settle.ts',
@@ -1077,7 +1080,7 @@ export const BUGS: readonly Bug[] = [
     'ms',
   ),
   bugIn(
-    'settle',
+    'worst cases',
     'settle without a margin for clock lag',
     50,
     'etcd/settle.ts',
@@ -1085,7 +1088,7 @@ export const BUGS: readonly Bug[] = [
     'lifetimeMs',
   ),
   bugIn(
-    'settle',
+    'worst cases',
     'shorten the wait of settled writes before the old lifetime has passed',
     50,
     'worker/service/settle.ts',
@@ -1093,7 +1096,7 @@ export const BUGS: readonly Bug[] = [
     '',
   ),
   bugIn(
-    'settle',
+    'worst cases',
     'settle without waiting out a missing member',
     50,
     'worker/service/settle.ts',
@@ -1101,7 +1104,7 @@ export const BUGS: readonly Bug[] = [
     '0',
   ),
   bugIn(
-    'settle',
+    'worst cases',
     'stop counting a removed member while it may still be fresh',
     50,
     'member/membership/removal-notices.ts',
@@ -1109,7 +1112,7 @@ export const BUGS: readonly Bug[] = [
     '1',
   ),
   bugIn(
-    'settle',
+    'worst cases',
     'count freshness from the response',
     50,
     'member/peer/freshness.ts',
@@ -1119,7 +1122,7 @@ export const BUGS: readonly Bug[] = [
   {
     name: 'stay fresh across a restart',
     within: 50,
-    only: 'settle',
+    only: 'worst cases',
     mutations: [
       {
         file: 'member/peer/freshness.ts',
@@ -1143,7 +1146,7 @@ export const BUGS: readonly Bug[] = [
     'if (ahead <= 0 || ahead <= lastIndex - appliedIndex) return',
   ),
   bugIn(
-    'settle',
+    'worst cases',
     'let a removed member confirm its freshness',
     50,
     'member/peer/freshness.ts',
@@ -1151,7 +1154,7 @@ export const BUGS: readonly Bug[] = [
     'else logEnds.push(0)',
   ),
   bugIn(
-    'settle',
+    'worst cases',
     'stay fresh after the clock is set back',
     50,
     'member/peer/freshness.ts',
@@ -1159,7 +1162,7 @@ export const BUGS: readonly Bug[] = [
     'if (false)',
   ),
   bugIn(
-    'settle',
+    'worst cases',
     'confirm freshness with the commit index',
     50,
     'member/peer/freshness.ts',
@@ -1175,7 +1178,7 @@ export const BUGS: readonly Bug[] = [
     '',
   ),
   bugIn(
-    'settle',
+    'availability',
     'never hedge a late refresh',
     600,
     'worker/routing/hedge.ts',
@@ -1183,12 +1186,63 @@ export const BUGS: readonly Bug[] = [
     'Number.POSITIVE_INFINITY',
   ),
   bugIn(
-    'settle',
+    'availability',
     "never let a reader's memory of an outage expire",
     600,
     '../packages/client/src/cache/refresher.ts',
     ' || refresh.age() >= forgetAt',
     '',
+  ),
+  bug(
+    'retain one revision too few',
+    40,
+    'member/background/auto-compaction.ts',
+    'newest - this.#retention.count',
+    'newest - this.#retention.count + 1',
+  ),
+  bug(
+    'compact revisions that are younger than the retention',
+    40,
+    'member/background/auto-compaction.ts',
+    'this.#compact(first.revision)',
+    'this.#compact(newest)',
+  ),
+  bug(
+    'compact automatically only once',
+    40,
+    'member/background/auto-compaction.ts',
+    'just as good.\n        this.#inFlight = null',
+    'just as good.',
+  ),
+  bugIn(
+    'quota',
+    'leave admitted writes out of the quota',
+    40,
+    'member/proposal/quota.ts',
+    'this.#admitted += cost',
+    '',
+  ),
+  bugIn(
+    'quota',
+    'exceed the quota without raising NOSPACE',
+    40,
+    'member/proposal/quota.ts',
+    'this.#raiseAlarm(() => reply(errorResponse(Errors.noSpace())))',
+    'reply(errorResponse(Errors.noSpace()))',
+  ),
+  bug(
+    'keep no member warm for store calls',
+    40,
+    'member/api/dispatch.ts',
+    'this.#engine.keepWarm.onResponse(call, response)',
+    '',
+  ),
+  bug(
+    'let members keep each other warm',
+    40,
+    'member/engine/inbox.ts',
+    '...this.#host.keepWarm.fields,',
+    '...this.#host.keepWarm.fields, warmMs: 5000,',
   ),
 ]
 

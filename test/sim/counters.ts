@@ -13,10 +13,6 @@ const LIMIT = 2n ** 63n
 const EXTREMES = [LIMIT - 1n, -LIMIT, 2n ** 53n + 1n].map(String)
 const NOT_INTEGERS = ['', '-', '1.5', ' 1', '01', '0x10', '1e3', String(LIMIT)]
 
-/** About one seed in five has increments. */
-export const hasCounters = (seed: bigint): boolean =>
-  [7, 16, 17, 18, 19, 34, 35, 37, 38].includes(Number(seed % 43n))
-
 export function increment(key: string, options: Partial<IncrementOp> = {}): IncrementOp {
   return { kind: 'increment', key, by: '1', min: null, max: null, ttl: 0, ...options }
 }

@@ -33,6 +33,20 @@ export interface Op {
   member: string
 }
 
+/** The common fields of an operation that a member started, such as a lease expiry. */
+export const INTERNAL_OP = {
+  client: -1,
+  serializable: false,
+  minRevision: 0,
+  returned: Number.POSITIVE_INFINITY,
+  outcome: 'unknown',
+  response: null,
+  revision: 0,
+  headerOnly: false,
+  attempts: 0,
+  member: '',
+} as const
+
 export function formatOp(op: Op): string {
   const truncate = (_: string, v: unknown) =>
     typeof v === 'string' && v.length > 60 ? `${v.slice(0, 40)}…(${v.length})` : v

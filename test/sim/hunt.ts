@@ -1,6 +1,6 @@
-/** Plants each bug in a separate process and reports how soon the simulator finds it. */
+/** Plants each bug in a separate process and reports which seed finds it. */
 import { execFile } from 'node:child_process'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { BUGS, type Bug } from './bugs.ts'
 import { NODE_FLAGS, RUN } from './jobs.ts'
 
@@ -19,15 +19,8 @@ interface HuntResult {
   readonly error: string
 }
 
-function hunt(
-  bug: Bug,
-  from: number,
-  seeds: number,
-  { seconds, toy }: HuntOptions,
-): Promise<HuntResult> {
-  const args = [...NODE_FLAGS, RUN, '--bug', bug.name, '--seconds', seconds]
-  args.push('--from', String(from), '--seeds', String(seeds))
-  if (toy !== undefined) args.push('--toy', toy)
+function hunt(bug: Bug, seeds: readonly number[], { seconds }: HuntOptions): Promise<HuntResult> {
+  const args = [...NODE_FLAGS, RUN, '--bug', bug.name, '--seconds', seconds, '--list', seeds.join()]
   return new Promise((resolve) => {
     execFile(process.execPath, args, { maxBuffer: 1 << 28 }, (_, stdout, stderr) => {
       const [, seed, violation = ''] = /^seed (\d+): (.*)$/m.exec(stdout) ?? []
@@ -39,25 +32,23 @@ function hunt(
 
 export interface HuntOptions {
   readonly seconds: string
-  /** Whether to save the seed that found each bug. */
-  readonly record: boolean
+  /** If set, these seeds are tried first, in order, and the seed that finds each bug is saved. */
+  readonly cheapest: readonly number[] | null
   /** The number of bugs to hunt in parallel. */
   readonly jobs: number
-  readonly toy: string | undefined
 }
 
 export async function huntBugs(bugs: readonly Bug[], options: HuntOptions): Promise<boolean> {
-  const recorded = existsSync(RECORDED)
-    ? (JSON.parse(readFileSync(RECORDED, 'utf8')) as Record<string, number>)
-    : {}
+  const recorded = JSON.parse(readFileSync(RECORDED, 'utf8')) as Record<string, number>
   let found = 0
   let stale = 0
   const huntBug = async (bug: Bug): Promise<void> => {
     const startedAt = performance.now()
     const known = recorded[bug.name]
-    let result = known === undefined ? null : await hunt(bug, known, 1, options)
-    if (result === null || result.seed === null) result = await hunt(bug, 1, bug.within, options)
-    const { seed, violation, error } = result
+    const all = Array.from({ length: bug.within }, (_, i) => i + 1)
+    const cheapest = options.cheapest?.filter((seed) => seed <= bug.within) ?? []
+    const seeds = new Set([...cheapest, known ?? 1, ...all])
+    const { seed, violation, error } = await hunt(bug, [...seeds], options)
     const took = ((performance.now() - startedAt) / 1000).toFixed(1)
     if (seed !== null) {
       found++
@@ -77,7 +68,7 @@ export async function huntBugs(bugs: readonly Bug[], options: HuntOptions): Prom
     for (let bug = waiting.shift(); bug !== undefined; bug = waiting.shift()) await huntBug(bug)
   }
   await Promise.all(Array.from({ length: options.jobs }, hunter))
-  if (options.record) {
+  if (options.cheapest !== null) {
     // Parallel hunts finish in any order, so restore the order of BUGS.
     const inOrder = BUGS.filter(({ name }) => recorded[name] !== undefined)
     const seeds = Object.fromEntries(inOrder.map(({ name }) => [name, recorded[name]]))

@@ -2,16 +2,17 @@
  * Small limits for a simulation run, so that even a short run exercises sliced work, snapshots, log
  * truncation and stalled watches.
  */
+
+import type { Retention } from '../../src/member/index.ts'
 import { CLUSTER_FORMAT } from '../../src/version.ts'
 import { Prng } from '../harness/prng.ts'
+import { REPEATING_FAULT_EVERY } from './kinds.ts'
 
 /**
  * Once in this many seeds, the database is too small to hold both the current state and an incoming
  * snapshot.
  */
 const SINGLE_STATE_EVERY = 11n
-/** Once in this many seeds, a run has a fault that a restart does not clear. */
-export const REPEATING_FAULT_EVERY = 13n
 
 export interface Limits {
   readonly sliceRows: number
@@ -53,8 +54,6 @@ export interface Limits {
   readonly backupLeases: number
   /** The block size for uploading a file to restore. */
   readonly restoreBlockBytes: number
-  /** Which members use one-round commits when they lead. */
-  readonly oneRound: 'all' | 'none' | 'm1'
   /** The second member runs older code, without the newest format, for this many incarnations. */
   readonly oldCodeIncarnations: number
   /**
@@ -68,17 +67,27 @@ export interface Limits {
   readonly freshMs: number
   /** How far a reader's clock lags. Usually 0, because the margin for lag hides smaller errors. */
   readonly clockLagMs: number
-  /** Whether the members of the default cluster stay warm for their readers. */
-  readonly keepsWarm: boolean
-  /** Whether they also stay warm for store calls, so that a sleeping leader sends pings. */
-  readonly countsStoreCalls?: boolean
+  /** The value of `QUORATE_KEEP_WARM`. */
+  readonly keepWarm: '' | 'default+replicas' | 'off'
+  /** The history that automatic compaction retains. If null, only clients compact, as in etcd. */
+  readonly retention: Retention | null
+  /** The interval between compactions in revision mode. */
+  readonly compactionMs: number
+  /** The storage quota, or null for the default. See quota.ts. */
+  readonly quotaBytes: number | null
+  /** The fault phase ends early after this many events. */
+  readonly faultEvents: number
   /** See repeating-faults.ts. */
   readonly repeatingFault: 'full database' | 'bug in apply' | null
 }
 
+/** An occasional run is long, for bugs that need a long history. */
+export const isLongRun = (seed: bigint): boolean => seed % 29n === 21n
+
 export function drawLimits(prng: Prng, seed: bigint): Limits {
   const watch = new Prng(seed, 'watch limits')
   const placement = new Prng(seed, 'placement')
+  const compaction = new Prng(seed, 'compaction')
   const backup = new Prng(seed, 'backup limits')
   const requestWindow = new Prng(seed, 'request window').pick([10_000, 10_000, 10_000, 100])
   return {
@@ -111,13 +120,31 @@ export function drawLimits(prng: Prng, seed: bigint): Limits {
     backupRows: backup.pick([3, 15, 2000]),
     backupLeases: backup.pick([1, 3, 1000]),
     restoreBlockBytes: backup.pick([8_192, 524_288]),
-    oneRound: seed % 2n === 1n ? 'none' : new Prng(seed, 'one round').pick(['all', 'all', 'm1']),
     oldCodeIncarnations: requestWindow < 10_000 ? 0 : new Prng(seed, 'old code').pick([0, 1, 2, 4]),
     twoStatesBytes: seed % SINGLE_STATE_EVERY === 0n ? 0 : 1e9,
     recentDeletes: new Prng(seed, 'recent deletes').pick([1, 8, 1024]),
     freshMs: new Prng(seed, 'freshness').pick([2000, 4000]),
     clockLagMs: new Prng(seed, 'clock lag').pick([0, 0, 200]),
-    keepsWarm: new Prng(seed, 'keep warm').chance(0.5),
+    keepWarm: new Prng(seed, 'keep warm').pick([
+      '',
+      '',
+      '',
+      'default+replicas',
+      'default+replicas',
+      'off',
+    ]),
+    retention: compaction.pick<Retention | null>([
+      { mode: 'revision', count: 5 },
+      { mode: 'revision', count: 30 },
+      { mode: 'revision', count: 100 },
+      { mode: 'periodic', ms: compaction.pick([1500, 6000]) },
+      null,
+    ]),
+    compactionMs: compaction.pick([700, 3000]),
+    quotaBytes: null,
+    faultEvents: isLongRun(seed)
+      ? Number.POSITIVE_INFINITY
+      : new Prng(seed, 'events').pick([1500, 1500, 4000]),
     repeatingFault:
       seed % REPEATING_FAULT_EVERY === 0n
         ? new Prng(seed, 'repeating fault').pick(['full database', 'bug in apply'])

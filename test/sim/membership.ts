@@ -76,13 +76,13 @@ export class MemberChanges {
     this.meanMs = prng.pick([500, 1500, 5000])
     this.replaces = replaces
     this.addsReplicas = prng.chance(0.4)
-    this.minSeconds = replaces ? 30 : 0
+    this.minSeconds = replaces ? 20 : 0
   }
 
   start(): void {
     const { loop } = this.world
     if (this.replaces)
-      loop.after(this.prng.between(2000, 12_000), () => {
+      loop.after(this.prng.between(1000, 3000), () => {
         this.replacing = true
         loop.after(CHANGE_EXPIRY_MS, () => this.replace())
         loop.after(2 * CHANGE_EXPIRY_MS, () => {

@@ -19,23 +19,13 @@ export const SRC = new URL('../../src/', import.meta.url).href
 let planted: readonly Mutation[] = []
 const pending = new Set<Mutation>()
 
-export function mutateSource(
-  mutations: readonly Mutation[],
-  redirects: Readonly<Record<string, string>> = {},
-): { missing(): string[] } {
+export function mutateSource(mutations: readonly Mutation[]): { missing(): string[] } {
   planted = mutations
   for (const mutation of mutations) pending.add(mutation)
   registerHooks({
     load(url, context, next) {
       if (!url.startsWith(SRC) || !url.endsWith('.ts')) return next(url, context)
       const file = url.slice(SRC.length)
-      const redirect = redirects[file]
-      if (redirect !== undefined)
-        return {
-          format: 'module-typescript',
-          source: `export * from '${redirect}'`,
-          shortCircuit: true,
-        }
       const loaded = next(url, context)
       return { ...loaded, source: mutated(file, sourceText(loaded.source)) }
     },

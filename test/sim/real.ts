@@ -1,7 +1,8 @@
 /** Creates the real member (src/member/) with a run's limits. Import it after `mutateSource`. */
+
+import { parseWarmClusters } from '../../src/cluster/warm-clusters.ts'
 import * as limits from '../../src/limits.ts'
 import { Member } from '../../src/member/member.ts'
-import { KeepWarm } from '../../src/member/sleep/keep-warm.ts'
 import * as storeLimits from '../../src/mvcc/model/limits.ts'
 import type { Ports } from '../../src/ports.ts'
 import { CLUSTER_FORMAT } from '../../src/version.ts'
@@ -25,6 +26,15 @@ type Settable = { readonly setLimits?: (to: Readonly<Record<string, number>>) =>
 
 /** The limits as they ship, before any run has changed them. */
 export const REAL = { ...limits }
+
+/** What `quorate deploy` sets up, at its real pace, for scenarios that need a quiet cluster. */
+export const DEFAULT_SETTINGS = {
+  leaders: [],
+  placementTicks: REAL.PLACEMENT_MINUTE_TICKS,
+  corruptCheckMs: 0,
+  retention: { mode: 'revision', count: 1_000_000 },
+  compactionMs: REAL.COMPACTION_REVISION_MS,
+} satisfies Partial<Limits>
 
 /** Returns the run's overrides for the constants in src/limits/. */
 export function limitsOf(l: Limits): Readonly<Record<string, number>> {
@@ -58,6 +68,8 @@ export function limitsOf(l: Limits): Readonly<Record<string, number>> {
     FRESHNESS_WAIT_MS: Math.min(REAL.FRESHNESS_WAIT_MS, l.freshMs / 5),
     KEEP_WARM_MS: 4 * l.freshMs,
     KEEP_WARM_INTERVAL_MS: l.freshMs / 4,
+    KEEP_WARM_NOTICE_MS: l.freshMs / 2,
+    COMPACTION_REVISION_MS: l.compactionMs,
     HASH_SLICE_ROWS: l.sliceRows,
     HASH_TIMEOUT_TICKS: 300,
     PLACEMENT_CHECK_TICKS: 2,
@@ -70,12 +82,9 @@ export function limitsOf(l: Limits): Readonly<Record<string, number>> {
   }
 }
 
-const { onResponse } = KeepWarm.prototype
-
 /** Sets the limits for all members. Call before each run. */
 export function applyLimits(l: Limits): void {
   set(limits, limitsOf(l))
-  KeepWarm.prototype.onResponse = l.countsStoreCalls ? onResponse : () => {}
   set(storeLimits, {
     HISTORY_ROW_BYTES: l.historyRowBytes,
     INLINE_VALUE_BYTES: l.inlineValueBytes,
@@ -118,9 +127,10 @@ export function createRealMember(
     object,
     maxFormat: isOld ? CLUSTER_FORMAT : NEXT_FORMAT,
     leaders: l.leaders,
-    warmClusters: new Map(l.keepsWarm ? [['default', 'voters and replicas']] : []),
+    warmClusters: parseWarmClusters(l.keepWarm) ?? new Map(),
     corruptCheckMs: l.corruptCheckMs,
-    oneRound: l.oneRound === 'all' || (l.oneRound === 'm1' && object.endsWith('/m1')),
+    retention: l.retention,
+    quotaBytes: l.quotaBytes ?? REAL.DEFAULT_QUOTA_BYTES,
     log: { tailRows: l.logTailRows, tailBytes: l.logTailBytes, rowBytes: l.logRowBytes },
   })
   const m2 = object.replace(/\/.*/, '/m2')

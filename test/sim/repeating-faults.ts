@@ -55,7 +55,6 @@ export class RepeatingFaults {
     this.prng = prng
     applyBug = null
     if (this.kind !== null) for (const node of world.nodes) node.crashes = noCrashes()
-    if (this.kind === 'full database') this.provideSpace()
   }
 
   /** Schedules the fault within the first part of a fault phase of `seconds`. */
@@ -95,7 +94,6 @@ export class RepeatingFaults {
     return seen?.alarms.includes(`${seen.id}:1`) ?? false
   }
 
-  /** A disk with a limit, even an infinite one, excludes free pages from its size. */
   private provideSpace(): void {
     for (const { disk } of this.world.nodes) disk.maxBytes = Number.POSITIVE_INFINITY
   }

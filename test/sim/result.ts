@@ -33,8 +33,6 @@ export interface RunResult {
   readonly watchEvents: number
   /** The number of reads that were checked against an earlier settled write. */
   readonly settledReads: number
-  /** Whether one-round commits were enabled on at least one member. */
-  readonly oneRound: boolean
 }
 
 /** Returns the message of a violation, or the stack trace of any other error. */

@@ -3,7 +3,7 @@
  * 3|5] [--seconds V] [--trace] [--twice] [--settle] [--bug NAME] [--bugs [--within N] [--record]]
  *
  * Each seed is one run. If a run fails, its seed and the command to replay it are printed.
- * Even-numbered seeds enable one-round commits. To run only those seeds, pass `--from 2 --every 2`.
+ * `--list 7,3` runs the given seeds in that order.
  * `--settle` skips all seeds but those that simulate cached reads and settled writes.
  * `--jobs` distributes the seeds or bugs across processes. `--within` selects the bugs that take at
  * most N seeds to find, which bounds the search if a recorded seed is stale. The last line of output
@@ -14,6 +14,7 @@ import { parseArgs } from 'node:util'
 import '../../scripts/proto/test-codec.ts'
 import { BUGS, findBug } from './bugs.ts'
 import { runJobs } from './jobs.ts'
+import { SETTLE_KINDS } from './kinds.ts'
 import { mutateSource } from './mutate.ts'
 import type { RunStats } from './stats.ts'
 
@@ -36,7 +37,7 @@ const { values } = parseArgs({
     bugs: { type: 'boolean', default: false },
     within: { type: 'string', default: 'Infinity' },
     record: { type: 'boolean', default: false },
-    toy: { type: 'string' },
+    list: { type: 'string' },
     /** Set in a child process, which reports its statistics to the parent. */
     part: { type: 'boolean', default: false },
   },
@@ -48,18 +49,15 @@ const every = Number(values.every)
 
 async function runHere(): Promise<RunStats> {
   const bug = values.bug === undefined ? null : findBug(values.bug)
-  const mutated = mutateSource(
-    bug?.mutations ?? [],
-    values.toy === undefined ? {} : { 'mvcc/index.ts': values.toy },
-  )
+  const mutated = mutateSource(bug?.mutations ?? [])
   const { runSeeds } = await import('./suite.ts')
   const missing = mutated.missing()
   if (missing.length > 0) throw new Error(missing.join('\n'))
   return runSeeds({
-    seeds,
-    from,
-    every,
-    only: values.settle ? 'settle' : bug?.only,
+    seeds:
+      values.list?.split(',').map(BigInt) ??
+      Array.from({ length: seeds }, (_, i) => from + BigInt(i * every)),
+    only: values.settle ? SETTLE_KINDS : bug?.only && [bug.only],
     nodes: Number(values.nodes),
     seconds: Number(values.seconds),
     trace: values.trace,
@@ -69,12 +67,18 @@ async function runHere(): Promise<RunStats> {
   })
 }
 
+async function rankWithoutBugs(): Promise<number[]> {
+  mutateSource([])
+  const { rankSeeds } = await import('./suite.ts')
+  return rankSeeds()
+}
+
 if (values.bugs) {
   const { huntBugs } = await import('./hunt.ts')
   const selected = BUGS.filter(({ within }) => within <= Number(values.within))
   const bugs = values.bug === undefined ? selected : [findBug(values.bug)]
-  const { record, toy } = values
-  const found = await huntBugs(bugs, { seconds: values.seconds, record, jobs, toy })
+  const cheapest = values.record ? await rankWithoutBugs() : null
+  const found = await huntBugs(bugs, { seconds: values.seconds, cheapest, jobs })
   process.exitCode = found ? 0 : 1
 } else if (values.part) {
   const stats = await runHere()
@@ -85,7 +89,10 @@ if (values.bugs) {
   const args = process.argv.slice(2)
   const keepGoing = values['keep-going']
   const stats =
-    jobs > 1 ? await runJobs({ jobs, seeds, from, every, args, keepGoing }) : await runHere()
-  const ok = stats.print((performance.now() - startedAt) / 1000, values.bug === undefined)
+    jobs > 1 && values.list === undefined
+      ? await runJobs({ jobs, seeds, from, every, args, keepGoing })
+      : await runHere()
+  const isComplete = values.bug === undefined && values.list === undefined && !values.settle
+  const ok = stats.print((performance.now() - startedAt) / 1000, isComplete)
   process.exitCode = ok ? 0 : 1
 }

@@ -14,6 +14,7 @@ import { Trace } from '../harness/trace.ts'
 import { corruptValue } from '../harness/versions.ts'
 import { Alarms } from './alarms.ts'
 import { AuthChanges, ENABLE_AUTH } from './auth.ts'
+import { AutoCompactions } from './auto-compaction.ts'
 import { Backups, type RecordedSnapshot } from './backups.ts'
 import { Chaos } from './chaos.ts'
 import { checkIdempotency, checkLogins } from './check/idempotency.ts'
@@ -26,16 +27,20 @@ import { StepChecker } from './check/steps.ts'
 import { checkWatches } from './check/watches.ts'
 import { replay, witnessOf } from './check/witness.ts'
 import { type ClientWorld, send } from './client.ts'
-import { checkIncrementFormat, hasCounters, increment, txn } from './counters.ts'
+import { checkIncrementFormat, increment, txn } from './counters.ts'
 import { DelayedWrites } from './delayed-writes.ts'
 import { VirtualTime } from './deployment/virtual-time.ts'
-import type { Op } from './history.ts'
+import { INTERNAL_OP, type Op } from './history.ts'
 import { IdempotentCalls } from './idempotent.ts'
-import { drawLimits, type Limits, NEXT_FORMAT } from './limits.ts'
+import { catchUpClocks, checkKeepWarm } from './keep-warm.ts'
+import { hasCounters, kindOf } from './kinds.ts'
+import { drawLimits, isLongRun, type Limits, NEXT_FORMAT } from './limits.ts'
 import { MemberChanges } from './membership.ts'
 import type { Model, ModelOp } from './model.ts'
 import { FIXED_TTLS } from './model.ts'
 import { loseSender } from './quorum-loss.ts'
+import { QUOTA_LIMITS, SmallQuota } from './quota.ts'
+import { DEFAULT_SETTINGS } from './real.ts'
 import { RepeatingFaults } from './repeating-faults.ts'
 import { buildSnapshotFile, RestoreScenario } from './restore.ts'
 import { describeFailure, type RunOptions, type RunResult } from './result.ts'
@@ -48,7 +53,6 @@ import { drawMix, Workload } from './workload.ts'
  * ones, because short histories are cheaper to check and each run has its own limits and faults.
  */
 const DURATIONS = [2, 4, 4, 6, 12] as const
-/** An occasional long run, for bugs that need a long history. */
 const LONG_DURATION = 40
 
 /** Liveness bounds after healing, in virtual milliseconds. */
@@ -100,26 +104,8 @@ export async function run(options: RunOptions): Promise<RunResult> {
     leasesExpired: world.leasesExpired,
     watchEvents: world.watchEvents,
     settledReads: 0,
-    oneRound: world.limits.oneRound !== 'none',
   }
 }
-
-/**
- * The common fields of a lease expiry in the history. An expiry is an operation that no client
- * invoked.
- */
-const EXPIRY_OP = {
-  client: -1,
-  serializable: false,
-  minRevision: 0,
-  returned: Number.POSITIVE_INFINITY,
-  outcome: 'unknown',
-  response: null,
-  revision: 0,
-  headerOnly: false,
-  attempts: 0,
-  member: '',
-} as const
 
 class World {
   readonly nodes: SimNode[] = []
@@ -135,7 +121,7 @@ class World {
   private readonly clockRange = { min: Number.POSITIVE_INFINITY, max: Number.NEGATIVE_INFINITY }
   /** When each entry was first seen to be committed. */
   private readonly committedAt = new Map<number, number>()
-  readonly limits: Limits
+  private readonly limits: Limits
   private readonly options: RunOptions
   private readonly loop: Loop
   private readonly time: VirtualTime
@@ -147,6 +133,8 @@ class World {
   private readonly watchers: Watchers
   private readonly authChanges: AuthChanges
   private readonly alarms: Alarms
+  private readonly compactions: AutoCompactions
+  private readonly quota: SmallQuota | null
   private readonly memberChanges: MemberChanges | null
   private readonly idempotent: IdempotentCalls
   private readonly backups: Backups
@@ -166,7 +154,8 @@ class World {
     this.prng = prng
     this.net = new Network(loop, new Prng(seed, 'network'), faults, trace)
     this.net.latencyMs = prng.pick([1, 5, 40])
-    const limits = drawLimits(prng, seed)
+    const hasQuota = kindOf(seed) === 'quota'
+    const limits = { ...drawLimits(prng, seed), ...(hasQuota && QUOTA_LIMITS) }
     this.limits = limits
     options.applyLimits(limits)
     this.checker = new StepChecker()
@@ -185,6 +174,7 @@ class World {
         afterEvent: (n) => {
           checker.afterEvent(n)
           this.trackClock(n)
+          this.compactions.afterEvent(n)
           while (this.committedAt.size < checker.lastCommit)
             this.committedAt.set(this.committedAt.size + 1, loop.now)
         },
@@ -195,6 +185,8 @@ class World {
         latency: () => net.latency() * 0.4,
       })
       node.colo = new Prng(seed, `colo ${object}`).pick([null, '', 'AMS', 'AMS', 'SJC', 'NRT'])
+      // A disk with a limit excludes free pages from its size, as the platform does.
+      node.disk.maxBytes = Number.POSITIVE_INFINITY
       this.nodes.push(node)
       net.nodes.set(node.object, node)
       return node
@@ -247,6 +239,10 @@ class World {
       new Prng(seed, 'revocations'),
     )
     this.alarms = new Alarms(this.clientWorld, new Prng(seed, 'raising'))
+    this.compactions = new AutoCompactions(this.clientWorld, limits.retention)
+    this.quota = hasQuota
+      ? new SmallQuota(this.clientWorld, this.alarms, new Prng(seed, 'quota'))
+      : null
     this.idempotent = new IdempotentCalls(
       this.clientWorld,
       checker,
@@ -278,10 +274,24 @@ class World {
    * The duration of the fault phase in virtual seconds, extended for faults that need more time.
    */
   private get faultSeconds(): number {
-    const prng = new Prng(this.options.seed, 'lifetime')
-    const short = prng.pick(DURATIONS)
-    const drawn = prng.chance(0.1) ? LONG_DURATION : short
-    return Math.max(drawn, this.chaos.minSeconds, this.memberChanges?.minSeconds ?? 0)
+    const { seed } = this.options
+    const drawn = isLongRun(seed) ? LONG_DURATION : new Prng(seed, 'lifetime').pick(DURATIONS)
+    return Math.max(drawn, this.minSeconds)
+  }
+
+  private get minSeconds(): number {
+    return Math.max(this.chaos.minSeconds, this.memberChanges?.minSeconds ?? 0)
+  }
+
+  /** Runs the fault phase. Faults that need more events than it has continue under a light load. */
+  private async runFaults(seconds: number): Promise<void> {
+    const { loop, time, limits, options } = this
+    const end = loop.now + seconds * 1000
+    if (options.seconds > 0 || limits.repeatingFault !== null) return time.run(seconds * 1000)
+    await time.runAtMost(seconds * 1000, limits.faultEvents)
+    if (loop.now >= end) return
+    this.workload.slowDown()
+    if (this.minSeconds > 0) await time.run(end - loop.now)
   }
 
   async simulate(): Promise<void> {
@@ -297,6 +307,7 @@ class World {
     this.watchers.start()
     this.authChanges.start()
     this.alarms.start()
+    this.quota?.start()
     this.idempotent.start()
     this.backups.start()
     // Delay writes only if the deduplication window is small. A run is too short to fill a
@@ -314,7 +325,10 @@ class World {
       })
     }
     this.repeatingFaults.start(seconds)
-    await this.time.run(seconds * 1000)
+    await this.runFaults(seconds)
+    this.quota?.stop()
+    // The clients would fill the quota again during the recovery.
+    if (this.quota !== null) this.workload.stop()
     this.authChanges.stop()
     this.idempotent.stop()
     this.backups.stop()
@@ -332,6 +346,7 @@ class World {
     this.healthy = this.memberChanges?.settle(pauseClients) ?? this.nodes.filter((n) => !n.wiped)
     if (this.memberChanges !== null && this.memberChanges.changes > 0)
       this.faults.hit('membership changed')
+    this.quota?.fillAndRecover(this.healthy)
     this.checkProgress()
     this.checkConvergence()
     if (this.restores) this.backups.takeWhenHealed(prng.pick(this.healthy))
@@ -355,7 +370,7 @@ class World {
 
   /** Checks every snapshot against the log, and may restore one into a new cluster. */
   async restore(): Promise<void> {
-    const { options, loop, faults, trace, limits, checker, nodes } = this
+    const { options, loop, faults, trace, checker, nodes } = this
     // Stop the old cluster, because a corruption alarm would keep it sending messages.
     for (const node of nodes) {
       node.downUntil = Number.POSITIVE_INFINITY
@@ -385,6 +400,8 @@ class World {
     const { snapshot, state, file } = new Prng(options.seed, 'what to restore').pick(
       withShortLeases.length > 0 ? withShortLeases : withoutAlarms,
     )
+    // The checks read the restored revision, so the new cluster must retain it and have space.
+    const limits = { ...this.limits, retention: DEFAULT_SETTINGS.retention, quotaBytes: null }
     const scenario = new RestoreScenario(
       { loop, faults, trace, createMember: options.createMember, limits, seed: options.seed },
       snapshot,
@@ -672,21 +689,27 @@ class World {
   private checkSleep(): void {
     const { loop, net, prng, workload, watchers, healthy } = this
     this.waitForSleep()
+    // If a member's clock is or was ahead, long leases look expired to that member, and it wakes
+    // the leader needlessly.
+    const offsets = healthy.map((n) => n.clockOffset)
+    catchUpClocks(healthy)
+    offsets.push(...healthy.map((n) => n.clockOffset))
+    const clocksAgree = Math.max(...offsets) - Math.min(...offsets) < LEASE_SLACK_MS
+    checkKeepWarm(this.clientWorld, healthy, this.limits, () => this.write(WOKEN_KEY, '0', 'warm'))
+    this.compactions.waitUntilDone(healthy)
+    this.waitForSleep()
     const { messages } = net
     loop.run(loop.now + 600_000)
     // A late alarm may resume a compaction that was on hold. The compaction runs in slices, and
     // uses timers until it finishes.
     const isSilent = () => healthy.every((n) => n.timers === 0)
     if (!isSilent()) loop.run(loop.now + 5000, isSilent)
-    // If a member's clock is ahead, long leases look expired to that member, and it wakes the
-    // leader needlessly.
-    const offsets = healthy.map((n) => n.clockOffset)
-    const clocksAgree = Math.max(...offsets) - Math.min(...offsets) < LEASE_SLACK_MS
     // The leader keeps probing for missing members.
     const isComplete =
       healthy.length >= countMembers(healthy[0]?.incarnation?.member?.inspect().conf)
     if (healthy.some((n) => n.timers > 0) || (clocksAgree && isComplete && net.messages > messages))
       violated(`an idle cluster sent messages or kept timers\n${this.describe()}`)
+    if (net.messages === messages) this.faults.hit('slept without messages')
     for (const node of healthy) if (prng.chance(0.5)) node.terminate('eviction')
     const woken = this.write(WOKEN_KEY, '0', 'woken')
     loop.run(loop.now + WATCH_TIMEOUT_MS, () => watchers.allReceived(woken, false))
@@ -758,13 +781,17 @@ class World {
 
   /** Checks that quiet watches can resume after a compaction, even if members were evicted. */
   private checkQuietWatches(): void {
-    const { prng, watchers, healthy } = this
+    const { loop, prng, watchers, healthy } = this
     watchers.addQuiet()
     this.write(WOKEN_KEY, '0', 'compacted')
     const revision = this.write(WOKEN_KEY, '0', 'retained')
-    this.waitForSleep()
+    // Periodic compaction reaches this revision by itself, so evict the members before it is due.
+    const isAutomatic = this.limits.retention?.mode === 'periodic'
+    if (isAutomatic)
+      loop.run(loop.now + SLEEP_TIMEOUT_MS, () => healthy.every((n) => n.timers === 0))
+    else this.waitForSleep()
     for (const node of healthy) if (prng.chance(0.5)) node.terminate('eviction')
-    this.commit({ kind: 'compact', revision, physical: false }, 'the compaction')
+    if (!isAutomatic) this.commit({ kind: 'compact', revision, physical: false }, 'the compaction')
     watchers.checkResumable(revision)
     this.waitForSleep()
   }
@@ -845,7 +872,7 @@ class World {
         const granted = history.find(
           (op) => op.request.kind === 'grant' && 'id' in request && op.request.id === request.id,
         )
-        return { ...EXPIRY_OP, request, requestId, invoked: granted?.invoked ?? 0 }
+        return { ...INTERNAL_OP, request, requestId, invoked: granted?.invoked ?? 0 }
       })
     const otherIds = new Set(history.map((op) => op.requestId))
     const idempotent = checkIdempotency(
@@ -858,6 +885,7 @@ class World {
     checkIncrementFormat(checker, witness)
     const verdict = checkLinear([...history, ...expiries, ...idempotent], witness)
     const { model } = verdict
+    this.compactions.count(witness)
     this.watchEvents = checkWatches(this.watchers.records, model)
     const revoked = new Map(
       history

@@ -1,5 +1,5 @@
 /** Statistics over many seeds, merged across processes and printed at the end. */
-import { FAULTS, FaultCounts } from '../harness/faults.ts'
+import { FAULTS, type Fault, FaultCounts } from '../harness/faults.ts'
 import type { RunResult } from './result.ts'
 
 const ZERO = {
@@ -17,7 +17,6 @@ const ZERO = {
   leasesExpired: 0,
   watchEvents: 0,
   settledReads: 0,
-  oneRound: 0,
 }
 type Sums = typeof ZERO
 const NAMES = Object.keys(ZERO) as (keyof Sums)[]
@@ -30,7 +29,18 @@ export interface StatsReport {
 }
 
 /** A run needs at least this many seeds before we expect every fault to occur. */
-const SEEDS_FOR_ALL_FAULTS = 120
+const SEEDS_FOR_ALL_FAULTS = 260
+/** The number of seeds that CI runs. */
+export const CI_SEEDS = 40
+/** What must occur even in so few seeds. */
+const REQUIRED_IN_CI: readonly Fault[] = [
+  'compacted by revision',
+  'compacted periodically',
+  'quota raised NOSPACE',
+  'recovered from the quota',
+  'kept warm, then cooled down',
+  'slept without messages',
+]
 
 export class RunStats {
   private readonly sums: Sums = { ...ZERO }
@@ -70,7 +80,7 @@ export class RunStats {
     const rate = (count: number, digits: number) => (count / seconds).toFixed(digits)
     console.log(
       `${n} seeds in ${seconds.toFixed(1)} s: ${rate(n, 2)} seeds/s, ${rate(sums.virtualMs / 1000, 0)} virtual s/s, ` +
-        `${rate(sums.steps / 1000, 0)}k events/s; ${sums.oneRound} seeds with one-round commits`,
+        `${rate(sums.steps / 1000, 0)}k events/s`,
     )
     console.log(
       `${sums.ops} ops invoked, ${sums.completed} completed, ${sums.unknown} unknown; ${sums.committed} entries committed, ${sums.elections} elections, ` +
@@ -79,8 +89,10 @@ export class RunStats {
     console.log(`${sums.settledReads} reads checked against a settled write`)
     for (const fault of FAULTS)
       console.log(`  ${fault.padEnd(30)} ${faults.counts.get(fault) ?? 0}`)
-    const missing = faults.missing()
-    if (requireAllFaults && n >= SEEDS_FOR_ALL_FAULTS && missing.length > 0) {
+    const missing = faults
+      .missing()
+      .filter((fault) => n >= (REQUIRED_IN_CI.includes(fault) ? CI_SEEDS : SEEDS_FOR_ALL_FAULTS))
+    if (requireAllFaults && missing.length > 0) {
       sums.failed++
       console.log(`faults that never occurred: ${missing.join(', ')}`)
     }

@@ -1,32 +1,31 @@
 /** Runs seeds in sequence, and prints each failure with the command to replay it. */
 
-import { hasCounters } from './counters.ts'
-import { isDeploymentSeed, runDeployment } from './deployment/scenario.ts'
+import { runDeployment } from './deployment/scenario.ts'
 import { loadEdge } from './edge-loader.ts'
-import { REPEATING_FAULT_EVERY } from './limits.ts'
+import { kindOf, type SeedKind } from './kinds.ts'
 import { applyLimits, createRealMember } from './real.ts'
 import type { RunResult } from './result.ts'
 import { run } from './scenario.ts'
-import { isSettleSeed, runSettle } from './settle/scenario.ts'
-import { RunStats } from './stats.ts'
-
-export type SeedKind = 'deployment' | 'settle' | 'repeating fault' | 'counters' | 'plain'
+import { runAvailability } from './settle/availability.ts'
+import { runSettle } from './settle/scenario.ts'
+import { runWorstCases } from './settle/worst-cases.ts'
+import { CI_SEEDS, RunStats } from './stats.ts'
 
 const SCENARIOS = {
+  'worst cases': runWorstCases,
+  availability: runAvailability,
   deployment: runDeployment,
   settle: runSettle,
   'repeating fault': run,
+  quota: run,
   counters: run,
   plain: run,
 }
 
 export interface SuiteOptions {
-  readonly seeds: number
-  readonly from: bigint
-  /** The step between seeds. */
-  readonly every: number
+  readonly seeds: readonly bigint[]
   /** Skips the seeds of other kinds. */
-  readonly only: SeedKind | undefined
+  readonly only: readonly SeedKind[] | undefined
   /** The number of nodes, or 0 to choose three or five by seed. */
   readonly nodes: number
   readonly seconds: number
@@ -42,9 +41,8 @@ await loadEdge()
 
 export async function runSeeds(options: SuiteOptions): Promise<RunStats> {
   const stats = new RunStats()
-  for (let i = 0; i < options.seeds; i++) {
-    const seed = options.from + BigInt(i * options.every)
-    if (options.only !== undefined && kindOf(seed) !== options.only) continue
+  for (const seed of options.seeds) {
+    if (options.only !== undefined && !options.only.includes(kindOf(seed))) continue
     const result = await runSeed(seed, options)
     let { failure } = result
     if (failure === null && options.twice) {
@@ -64,14 +62,22 @@ export async function runSeeds(options: SuiteOptions): Promise<RunStats> {
   return stats
 }
 
-function kindOf(seed: bigint): SeedKind {
-  if (isDeploymentSeed(seed)) return 'deployment'
-  if (isSettleSeed(seed)) return 'settle'
-  if (seed % REPEATING_FAULT_EVERY === 0n) return 'repeating fault'
-  return hasCounters(seed) ? 'counters' : 'plain'
+/** Returns CI's seeds, cheapest first. Unlike CPU time, the number of events is reproducible. */
+export async function rankSeeds(): Promise<number[]> {
+  const results: RunResult[] = []
+  for (let seed = 1n; seed <= CI_SEEDS; seed++) {
+    const result = await runSeed(seed, { nodes: 0, seconds: 0, trace: false })
+    if (result.failure !== null)
+      throw new Error(`seed ${seed} fails without a bug: ${result.failure}`)
+    results.push(result)
+  }
+  return results.sort((a, b) => a.steps - b.steps).map(({ seed }) => Number(seed))
 }
 
-function runSeed(seed: bigint, options: SuiteOptions): Promise<RunResult> {
+function runSeed(
+  seed: bigint,
+  options: Pick<SuiteOptions, 'nodes' | 'seconds' | 'trace'>,
+): Promise<RunResult> {
   const nodes = options.nodes > 0 ? options.nodes : seed % 3n === 0n ? 5 : 3
   const print = options.trace ? (line: string) => process.stdout.write(`${line}\n`) : null
   return SCENARIOS[kindOf(seed)]({

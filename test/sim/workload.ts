@@ -50,6 +50,7 @@ export class Workload {
   private readonly world: ClientWorld
   private readonly mix: Mix
   private readonly prng: Prng
+  private thinkMs: number
   private values = 0
   private leases = 0
   private stopped = false
@@ -61,6 +62,7 @@ export class Workload {
   constructor(world: ClientWorld, mix: Mix, prng: Prng) {
     this.world = world
     this.mix = mix
+    this.thinkMs = mix.thinkMs
     this.prng = prng
     for (let i = 0; i < mix.clients; i++) this.clients.push(new Client(i, world))
   }
@@ -68,7 +70,12 @@ export class Workload {
   start(): void {
     this.stopped = false
     for (const client of this.clients)
-      this.world.loop.after(this.prng.exponential(this.mix.thinkMs), () => this.next(client))
+      this.world.loop.after(this.prng.exponential(this.thinkMs), () => this.next(client))
+  }
+
+  /** Reduces the load to about five operations per second. */
+  slowDown(): void {
+    this.thinkMs = 200 * this.mix.clients
   }
 
   stop(): void {
@@ -97,7 +104,7 @@ export class Workload {
         // Right after a revoke is acknowledged, the leader may not have applied it yet.
         if (request.kind === 'revoke' && outcome === 'ok')
           world.loop.after(0, () => this.next(client, keepAliveOf(request.id)))
-        else world.loop.after(prng.exponential(this.mix.thinkMs), () => this.next(client))
+        else world.loop.after(prng.exponential(this.thinkMs), () => this.next(client))
       },
     )
   }

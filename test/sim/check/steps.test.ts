@@ -57,6 +57,7 @@ function newNode(id: bigint): { readonly node: SimNode; show(commit: number, rol
       longWork: null,
       checkingCorruption: false,
       shortLeases: 0,
+      dataBytes: () => null,
       isWarm: false,
       alarms: [],
       safeModeIndex: null,

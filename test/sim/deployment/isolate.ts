@@ -4,7 +4,6 @@
  */
 
 import { quorate } from '../../../src/proto/generated/member.js'
-import { fromU64 } from '../../../src/proto/int64.ts'
 import type { FaultCounts } from '../../harness/faults.ts'
 import type { ScheduledEvent } from '../../harness/loop.ts'
 import type { Network } from '../../harness/network.ts'
@@ -32,11 +31,6 @@ export interface IsolateWorld {
   /** The Worker's variables and bindings, except for MEMBERS. */
   readonly env: object
   readonly limits: Readonly<Record<string, number>>
-  /**
-   * Whether responses report membership changes and the member's time. If not, the edge uses the
-   * initial members and its own clock.
-   */
-  readonly reportsMembers?: boolean
   /**
    * Returns the named object, creating it in `region` if needed, or undefined if it is unreachable.
    */
@@ -106,8 +100,6 @@ export class Isolate {
     exports.setLimits(world.limits)
     this.edge = exports.edge
     this.env = {
-      // Otherwise a caller without a location would make the edge use the real network.
-      QUORATE_TRACE_URL: '',
       ...world.env,
       MEMBERS: {
         idFromName: (name: string) => name,
@@ -141,11 +133,19 @@ export class Isolate {
       subtle: crypto.subtle,
       globals: {
         console: { info: line, warn: line, error: line, log: line },
+        fetch: () => this.fetchTrace(),
         FixedLengthStream,
         Response: EdgeResponse,
         WebSocketPair,
       },
     })
+  }
+
+  /** Responds to the edge's lookup of its own location. */
+  private async fetchTrace(): Promise<Response> {
+    const { prng } = this.world
+    await new Promise<void>((resolve) => this.after(prng.exponential(10), resolve))
+    return new Response(prng.pick(['colo=AMS', 'colo=SJC', 'colo=NRT', '']))
   }
 
   private after(ms: number, fn: () => void): ScheduledEvent {
@@ -273,13 +273,9 @@ export class Isolate {
         if (--remaining > 0) return
         if (prng.chance(loss)) faults.hit('client response lost')
         else if (!responses.includes(null)) {
-          const member = this.world.reportsMembers ? node?.incarnation?.member : undefined
-          const membersVersion = member?.membersVersion?.() ?? 0
           const list = {
+            ...node?.incarnation?.member?.batchFields?.(),
             responses: responses as ICallResponse[],
-            boot: fromU64(1n),
-            membersVersion,
-            now: (member && node?.now()) ?? 0,
           }
           const body = ResponseBatch.encode(list).finish() as Uint8Array<ArrayBuffer>
           later(() => resolve(new Response(body)))

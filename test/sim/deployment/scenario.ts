@@ -45,11 +45,6 @@ interface DeploymentWorld {
   readonly seconds: number
 }
 
-/** One seed in ten simulates a deployment. Most others simulate one cluster (../scenario.ts). */
-export function isDeploymentSeed(seed: bigint): boolean {
-  return new Prng(seed, 'deployment').chance(0.1)
-}
-
 export async function runDeployment(options: RunOptions): Promise<RunResult> {
   const { seed, seconds, createMember } = options
   const loop = new Loop()
@@ -79,7 +74,6 @@ export async function runDeployment(options: RunOptions): Promise<RunResult> {
     elections: sum((checker) => checker.elections),
     hashesCompared: sum((checker) => checker.hashesCompared),
     ...{ undecided: 0, leasesExpired: 0, watchEvents: 0, settledReads: 0 },
-    oneRound: limits.oneRound !== 'none',
   }
 }
 
@@ -122,7 +116,6 @@ class Deployment {
       loss: 0,
       env: {
         QUORATE_OPEN: 'true',
-        QUORATE_TRACE_URL: '',
         QUORATE_MEMBERS: MEMBERS.join(),
         QUORATE_REGIONS: REGIONS.join(),
         QUORATE_BACKUP_CLUSTERS: ['default', ...NAMES].join(),
@@ -164,7 +157,8 @@ class Deployment {
     const everyMs = prng.pick([2000, 6000])
     callers.spawn(() => callers.schedule(everyMs))
     chaos.start()
-    await time.run((world.seconds || prng.pick([6, 12, 20])) * 1000)
+    if (world.seconds > 0) await time.run(world.seconds * 1000)
+    else await time.runAtMost(prng.pick([6, 12, 20]) * 1000, 2 * world.limits.faultEvents)
     chaos.heal()
     bucket.failureRate = 0
     callers.stopped = true

@@ -61,6 +61,14 @@ export class VirtualTime {
     }
   }
 
+  /** Runs for `ms` milliseconds, or until about `events` events have run. */
+  async runAtMost(ms: number, events: number): Promise<void> {
+    const { loop } = this
+    const until = loop.now + ms
+    const lastStep = loop.steps + events
+    while (loop.now < until && loop.steps < lastStep) await this.run(100)
+  }
+
   /**
    * Runs for `ms` milliseconds, or until `done` returns true. `done` is called whenever all
    * promises are idle.

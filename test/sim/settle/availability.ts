@@ -7,19 +7,16 @@
 import type { CachedOptions } from '../../../packages/client/src/index.ts'
 import { MemberAdd } from '../../../packages/client/src/rpc.ts'
 import { regionPoint } from '../../../src/worker/routing/proximity.ts'
-import { type Fault, type FaultCounts, violated } from '../../harness/faults.ts'
-import { Loop } from '../../harness/loop.ts'
-import { Network } from '../../harness/network.ts'
+import { type Fault, violated } from '../../harness/faults.ts'
 import type { SimNode } from '../../harness/node.ts'
 import { Prng } from '../../harness/prng.ts'
-import type { Trace } from '../../harness/trace.ts'
 import type { IsolateWorld } from '../deployment/isolate.ts'
 import { Objects, type ObjectsWorld } from '../deployment/objects.ts'
 import { VirtualTime } from '../deployment/virtual-time.ts'
-import { drawLimits } from '../limits.ts'
-import { limitsOf, REAL } from '../real.ts'
-import type { RunOptions } from '../result.ts'
+import { DEFAULT_SETTINGS, limitsOf, REAL } from '../real.ts'
+import type { RunOptions, RunResult } from '../result.ts'
 import { App, type AppOptions, requireClientError } from './app.ts'
+import { runScenario } from './run.ts'
 import { PREFIX, SettledWrites } from './settled-writes.ts'
 import { EXCUSE_MS, RefreshLog, StaleReads } from './stale-reads.ts'
 
@@ -33,7 +30,6 @@ const FAULT_MS = [7000, 24_000, 40_000]
 const SLOW_START_MS = 1200
 /** How long a member that has returned gets to catch up, before the next one fails. */
 const CATCH_UP_MS = 5000
-const EPISODES = 5
 
 /** Starts a fault of one member, and returns a function that ends it. */
 type MemberFault = (node: SimNode) => () => void
@@ -43,25 +39,9 @@ interface DataCenter extends Pick<AppOptions, 'clockLagMs' | 'sharedCache'> {
   readonly refreshes: RefreshLog
 }
 
-export async function checkAvailability(
-  { seed, createMember, applyLimits }: RunOptions,
-  faults: FaultCounts,
-  trace: Trace,
-): Promise<void> {
-  const loop = new Loop()
-  const limits = {
-    ...drawLimits(new Prng(seed, 'shape'), seed),
-    ...{ freshMs: REAL.FRESH_MS, clockLagMs: REAL.CLOCK_LAG_MS },
-    ...{ oldCodeIncarnations: 0, leaders: null, corruptCheckMs: 0 },
-  }
-  applyLimits(limits)
-  const net = new Network(loop, new Prng(seed, 'calm network'), faults, trace)
-  const scenario = new Availability({ seed, loop, net, faults, trace, limits, createMember })
-  try {
-    await scenario.run()
-  } finally {
-    for (const { disk } of scenario.objects.nodes) disk.dispose()
-  }
+export function runAvailability(options: RunOptions): Promise<RunResult> {
+  const limits = { freshMs: REAL.FRESH_MS, clockLagMs: REAL.CLOCK_LAG_MS, ...DEFAULT_SETTINGS }
+  return runScenario(options, limits, (world) => new Availability(world))
 }
 
 class Availability {
@@ -72,7 +52,7 @@ class Availability {
   private readonly isolateWorld: IsolateWorld
   private readonly cluster: string
   private readonly sharedCache = new Map<string, string>()
-  private readonly settled = new SettledWrites()
+  readonly settled = new SettledWrites()
   private readonly staleReads = new StaleReads()
   /** What a read that has to be fresh is counted as, and how many were in this episode. */
   private episode: { readonly name: Fault | null; reads: number } = { name: null, reads: 0 }
@@ -89,7 +69,7 @@ class Availability {
     this.objects = new Objects(world)
     net.latencyMs = this.prng.pick(LATENCIES_MS)
     this.isolateWorld = {
-      ...{ time: this.time, net, faults, limits: limitsOf(limits), loss: 0, reportsMembers: true },
+      ...{ time: this.time, net, faults, limits: limitsOf(limits), loss: 0 },
       ...{ prng: new Prng(seed, 'calm isolates'), jitter: new Prng(seed, 'calm jitter') },
       env: { QUORATE_OPEN: 'true', QUORATE_REGIONS: VOTER_REGIONS.join() },
       object: (name, region) => this.objects.object(name, region),
@@ -103,7 +83,7 @@ class Availability {
     let isDone = false
     time.spawn(async () => {
       await this.start()
-      for (let i = 0; i < EPISODES; i++) await this.runEpisode()
+      await this.runEpisodes()
       isDone = true
     })
     await time.run(3_600_000, () => isDone)
@@ -197,20 +177,21 @@ class Availability {
     })
   }
 
-  private async runEpisode(): Promise<void> {
+  private async runEpisodes(): Promise<void> {
     const { prng, voters } = this
     const replica = this.objects.nodes.filter(({ object }) => object.includes('/replica'))
-    await prng.pick([
-      () => this.fail('read while a voter is stalled', this.stall, prng.pick(voters)),
+    const episodes = prng.shuffle([
       () => this.fail('read while a voter is stalled', this.stall, prng.pick(voters)),
       () => this.fail('read while a voter is cut off', this.cutOff, prng.pick(voters)),
       () => this.fail('read while a voter is down', this.crash, prng.pick(voters)),
       () => this.fail('read while a replica is stalled', this.stall, prng.pick(replica)),
       () => this.startSlowly(),
       () => this.outage(),
-      () => this.outage(),
-    ])()
-    await this.time.sleep(CATCH_UP_MS)
+    ])
+    for (const episode of episodes) {
+      await episode()
+      await this.time.sleep(CATCH_UP_MS)
+    }
   }
 
   private get voters(): SimNode[] {

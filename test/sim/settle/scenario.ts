@@ -19,24 +19,20 @@ import {
 import { KEEP_WARM_INTERVAL_MS, KEEP_WARM_MS } from '../../../src/limits.ts'
 import { regionPoint } from '../../../src/worker/routing/proximity.ts'
 import { bytes, text } from '../../harness/encoding.ts'
-import { FaultCounts, violated } from '../../harness/faults.ts'
-import { Loop } from '../../harness/loop.ts'
-import { Network } from '../../harness/network.ts'
+import { violated } from '../../harness/faults.ts'
 import type { SimNode } from '../../harness/node.ts'
 import { Prng } from '../../harness/prng.ts'
-import { Trace } from '../../harness/trace.ts'
 import { Chaos } from '../chaos.ts'
 import type { IsolateWorld } from '../deployment/isolate.ts'
 import type { Objects, ObjectsWorld } from '../deployment/objects.ts'
 import { VirtualTime } from '../deployment/virtual-time.ts'
-import { drawLimits } from '../limits.ts'
+import { catchUpClocks, isWarm } from '../keep-warm.ts'
 import { limitsOf } from '../real.ts'
-import { describeFailure, type RunOptions, type RunResult } from '../result.ts'
+import type { RunOptions, RunResult } from '../result.ts'
 import { App, FAST_CLOCK, requireClientError, SLOW_CLOCK } from './app.ts'
-import { checkAvailability } from './availability.ts'
 import { FreshnessChecker, LARGE_STEP_MS } from './freshness.ts'
+import { runScenario } from './run.ts'
 import { BULK, PREFIX, SettledWrites } from './settled-writes.ts'
-import { checkWorstCases } from './worst-cases.ts'
 
 const INITIAL_REGIONS = ['wnam', 'weur', 'apac']
 const LEARNER_REGION = 'oc'
@@ -55,50 +51,8 @@ interface SettledWrite {
   readonly unconfirmed?: readonly string[]
 }
 
-/** Up to this seed, only cached readers keep members warm. */
-const LAST_READERS_ONLY_SEED = 110n
-
-/** About one seed in 20 simulates settled writes. */
-export function isSettleSeed(seed: bigint): boolean {
-  return new Prng(seed, 'settle').chance(0.06)
-}
-
-export async function runSettle(options: RunOptions): Promise<RunResult> {
-  const { seed, createMember } = options
-  const loop = new Loop()
-  const faults = new FaultCounts()
-  const trace = new Trace(options.print)
-  // This scenario does not cover upgrades.
-  const limits = {
-    ...drawLimits(new Prng(seed, 'shape'), seed),
-    oldCodeIncarnations: 0,
-    countsStoreCalls: seed > LAST_READERS_ONLY_SEED,
-  }
-  options.applyLimits(limits)
-  const net = new Network(loop, new Prng(seed, 'network'), faults, trace)
-  const scenario = new Scenario({ seed, loop, net, faults, trace, limits, createMember })
-  let failure: string | null = null
-  try {
-    await checkWorstCases(options, faults, trace)
-    options.applyLimits(limits)
-    await scenario.run(options.seconds)
-    await checkAvailability(options, faults, trace)
-  } catch (error) {
-    failure = describeFailure(error)
-  } finally {
-    for (const { disk } of scenario.objects.nodes) disk.dispose()
-  }
-  const { lastCommit, elections, hashesCompared } = scenario.objects.cluster('default').checker
-  return {
-    ...{ seed, failure, hash: trace.hash, steps: loop.steps, virtualMs: loop.now, faults },
-    ops: scenario.calls,
-    completed: scenario.successes,
-    unknown: scenario.calls - scenario.successes,
-    ...{ committed: lastCommit, elections, hashesCompared },
-    ...{ undecided: 0, leasesExpired: 0, watchEvents: 0 },
-    settledReads: scenario.settled.checked,
-    oneRound: limits.oneRound !== 'none',
-  }
+export function runSettle(options: RunOptions): Promise<RunResult> {
+  return runScenario(options, {}, (world) => new Scenario(world))
 }
 
 class Scenario {
@@ -147,7 +101,6 @@ class Scenario {
       ...{ time, net, faults, prng: new Prng(seed, 'isolates'), limits: limitsOf(limits) },
       jitter: new Prng(seed, 'jitter'),
       loss: 0,
-      reportsMembers: true,
       env: { QUORATE_OPEN: 'true', QUORATE_REGIONS: INITIAL_REGIONS.join() },
       object: (name, region) => this.objects.object(name, region),
       log: ({ event, error }) =>
@@ -203,30 +156,29 @@ class Scenario {
       this.freshness.probe(prng.pick(this.objects.nodes)),
     )
     chaos.start()
-    await time.run((seconds || prng.pick([20, 30])) * 1000)
+    if (seconds > 0) await time.run(seconds * 1000)
+    // Most events here are reads from a cache, which cost little.
+    else await time.runAtMost(prng.pick([20, 30]) * 1000, 6 * this.world.limits.faultEvents)
     chaos.heal()
     this.isStopped = true
     await time.run(RECOVERY_TIMEOUT_MS, () => this.running === 0)
     if (this.running > 0) violated(`${this.running} calls never finished`)
     await this.eventually('refreshes left a member behind', () => this.refreshAllMembers())
     await this.eventually('no write settled', () => this.put(admin.q, `${PREFIX}a`))
-    if (this.world.limits.keepsWarm) await this.coolDown()
+    if (this.world.limits.keepWarm !== 'off') await this.coolDown()
   }
 
   /** Checks that readers keep the members warm for KEEP_WARM_MS, and that hedges do not. */
   private async coolDown(): Promise<void> {
     const { time, freshness } = this
     const { nodes } = this.objects
-    const isWarm = (node: SimNode) => node.incarnation?.member?.inspect().isWarm ?? false
     const hedgeFor = async (ms: number): Promise<void> => {
       for (let left = ms; left > 0; left -= KEEP_WARM_INTERVAL_MS) {
         for (const node of nodes) freshness.hedge(node)
         await time.run(KEEP_WARM_INTERVAL_MS)
       }
     }
-    // Alarms follow a member's clock, so one that was set back an hour would only be waiting.
-    for (const node of nodes)
-      node.jump(Math.max(...node.offsets.map(({ ms }) => ms)) - node.clockOffset)
+    catchUpClocks(nodes)
     for (const node of nodes) freshness.probe(node)
     await hedgeFor(KEEP_WARM_MS / 2)
     if (!nodes.some(isWarm)) violated('no member stayed warm for its readers')

@@ -5,23 +5,23 @@
 import { MemberAdd, MemberRemove, SetCacheLifetime } from '../../../packages/client/src/rpc.ts'
 import { missingMemberWaitMs } from '../../../src/etcd/settle.ts'
 import { Role } from '../../../src/raft/index.ts'
-import { type FaultCounts, violated } from '../../harness/faults.ts'
-import { Loop } from '../../harness/loop.ts'
-import { Network } from '../../harness/network.ts'
+import { FaultCounts, violated } from '../../harness/faults.ts'
 import type { SimNode } from '../../harness/node.ts'
 import { Prng } from '../../harness/prng.ts'
 import { put } from '../../harness/requests.ts'
-import type { Trace } from '../../harness/trace.ts'
+import { Trace } from '../../harness/trace.ts'
 import type { IsolateWorld } from '../deployment/isolate.ts'
 import type { Objects, ObjectsWorld } from '../deployment/objects.ts'
 import { VirtualTime } from '../deployment/virtual-time.ts'
-import { drawLimits, type Limits } from '../limits.ts'
-import { limitsOf } from '../real.ts'
-import type { RunOptions } from '../result.ts'
+import type { Limits } from '../limits.ts'
+import { DEFAULT_SETTINGS, limitsOf } from '../real.ts'
+import type { RunOptions, RunResult } from '../result.ts'
 import { App, type AppOptions, FAST_CLOCK, SLOW_CLOCK } from './app.ts'
 import { FreshnessChecker, LARGE_STEP_MS } from './freshness.ts'
+import { runScenario } from './run.ts'
 import { PREFIX, SettledWrites } from './settled-writes.ts'
 
+const REGIONS = ['wnam', 'weur', 'apac']
 const KEY = `${PREFIX}switch`
 const [SHORT_LIFETIME_MS, LONG_LIFETIME_MS] = [200, 5000]
 const LAG_MS = 1000
@@ -31,6 +31,8 @@ const REST_MS = 10_000
 interface WorstCase {
   play(stage: Stage): Promise<void>
   readonly limits?: Partial<Limits>
+  /** The region of each voter. */
+  readonly regions?: readonly string[]
 }
 
 const CASES: Readonly<Record<string, WorstCase>> = {
@@ -42,7 +44,8 @@ const CASES: Readonly<Record<string, WorstCase>> = {
   'a removed member returns': { play: (s) => s.returnAfterRemoval() },
   'only the leader knows of a commit': {
     play: (s) => s.hideCommit(),
-    limits: { oneRound: 'none' },
+    // With three voters, a follower commits an entry as soon as it has stored it.
+    regions: [...REGIONS, 'enam', 'eeur'],
   },
   'a check is slow': { play: (s) => s.delayCheck() },
   'a reader has a slow clock': { play: (s) => s.readAroundWrite() },
@@ -54,52 +57,55 @@ const CASES: Readonly<Record<string, WorstCase>> = {
   'the lifetime is lowered': { play: (s) => s.readAroundWrite({}, SHORT_LIFETIME_MS) },
 }
 
-export async function checkWorstCases(
-  { seed, createMember, applyLimits }: RunOptions,
-  faults: FaultCounts,
-  trace: Trace,
-): Promise<void> {
-  for (const [name, { play, limits: own }] of Object.entries(CASES)) {
-    const loop = new Loop()
-    const limits: Limits = {
-      ...drawLimits(new Prng(seed, 'shape'), seed),
-      ...{ freshMs: 4000, clockLagMs: 0, keepsWarm: false },
-      ...{ oldCodeIncarnations: 0, leaders: null, corruptCheckMs: 0 },
-      ...own,
+/** Returns the result of the first case that fails, or else of the last one. */
+export async function runWorstCases(options: RunOptions): Promise<RunResult> {
+  const faults = new FaultCounts()
+  const trace = new Trace(options.print)
+  let result: RunResult | undefined
+  let steps = 0
+  for (const [name, worstCase] of Object.entries(CASES)) {
+    const limits: Partial<Limits> = {
+      ...DEFAULT_SETTINGS,
+      freshMs: 4000,
+      clockLagMs: 0,
+      keepWarm: '',
+      ...worstCase.limits,
     }
-    applyLimits(limits)
     trace.event(0, 'worst case', name)
-    const net = new Network(loop, new Prng(seed, name), faults, trace)
-    const stage = new Stage({ seed, loop, net, faults, trace, limits, createMember })
-    try {
-      await stage.run(name, play)
-    } finally {
-      for (const { disk } of stage.objects.nodes) disk.dispose()
-    }
+    result = await runScenario(options, limits, (w) => new Stage(w, worstCase), faults, trace)
+    if (result.failure !== null) return { ...result, failure: `${name}: ${result.failure}` }
+    steps += result.steps
   }
+  return { ...(result ?? violated('no worst case ran')), steps }
 }
 
-/** Three voters and a replica, close together. Their clocks are slow, and the writer's is fast. */
+/** Voters and a replica, close together. Their clocks are slow, and the writer's is fast. */
 class Stage {
   readonly objects: Objects
   private readonly world: ObjectsWorld
   private readonly time: VirtualTime
   private readonly isolateWorld: IsolateWorld
   private readonly freshness: FreshnessChecker
-  private readonly settled = new SettledWrites()
+  readonly settled = new SettledWrites()
   private readonly writer: App
+  private readonly play: WorstCase['play']
 
-  constructor(world: ObjectsWorld) {
+  constructor(world: ObjectsWorld, { play, regions = REGIONS }: WorstCase) {
     const { seed, loop, net, faults, limits } = world
     this.world = world
+    this.play = play
     this.time = new VirtualTime(loop)
     this.freshness = new FreshnessChecker(loop, faults)
     this.objects = this.freshness.watchObjects(world, () => SLOW_CLOCK)
     net.latencyMs = 1
     this.isolateWorld = {
-      ...{ time: this.time, net, faults, limits: limitsOf(limits), loss: 0, reportsMembers: true },
+      ...{ time: this.time, net, faults, limits: limitsOf(limits), loss: 0 },
       ...{ prng: new Prng(seed, 'staged isolates'), jitter: new Prng(seed, 'staged jitter') },
-      env: { QUORATE_OPEN: 'true', QUORATE_REGIONS: 'wnam,weur,apac' },
+      env: {
+        QUORATE_OPEN: 'true',
+        QUORATE_MEMBERS: regions.map((_, i) => `m${i + 1}`).join(),
+        QUORATE_REGIONS: regions.join(),
+      },
       object: (name, region) => this.objects.object(name, region),
       log: ({ event, error }) =>
         this.time.verify(() => event === 'internal error' && violated(`at the edge: ${error}`)),
@@ -107,7 +113,7 @@ class Stage {
     this.writer = this.app({ clockRate: FAST_CLOCK })
   }
 
-  async run(name: string, play: WorstCase['play']): Promise<void> {
+  async run(): Promise<void> {
     const { time, writer } = this
     let isDone = false
     time.spawn(async () => {
@@ -115,11 +121,11 @@ class Stage {
       await writer.q.call(MemberAdd, { peerURLs: ['http://replica.oc:2380'], isLearner: true })
       await this.setLifetime(SHORT_LIFETIME_MS)
       await this.write()
-      await play(this)
+      await this.play(this)
       isDone = true
     })
     await time.run(600_000, () => isDone)
-    if (!isDone) violated(`a worst case never finished: ${name}`)
+    if (!isDone) violated('the case never finished')
   }
 
   get replica(): SimNode {
