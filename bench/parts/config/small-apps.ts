@@ -42,10 +42,11 @@ async function holdLock(q: Client, time: Platform['time']): Promise<void> {
 
 const visit = (q: Client) => q.get('page').then(() => q.put('page', 'seen'))
 
+const LOCK: SmallApp = { name: 'A lock per minute', runsPerDay: 1440, run: runCronJob }
 const CRON: SmallApp = { name: 'A lock and a put per minute', runsPerDay: 1440, run: writeReport }
 const APPS: readonly SmallApp[] = [
   { name: 'One put per minute', runsPerDay: 1440, run: (q) => q.put('page', 'seen') },
-  { name: 'A lock per minute', runsPerDay: 1440, run: runCronJob },
+  LOCK,
   { name: 'The same, held for 5 s', runsPerDay: 1440, run: holdLock },
   CRON,
   { ...CRON, name: 'The same, with a login', logsIn: true },
@@ -94,11 +95,16 @@ function usageOf(app: SmallApp, runs: number, vars = {}): Promise<Usage> {
   })
 }
 
-/** Compares the cron job with every daily limit of the free plan. */
+/** Compares the largest cron jobs that fit the free plan with each of its daily limits. */
 export async function judgeCron(runs = RUNS): Promise<Verdict[]> {
-  const perDay = await usageOf(CRON, runs)
-  return (Object.keys(FREE_PLAN) as (keyof Usage)[]).map((key) =>
-    atMost(`a lock per minute: ${key} per day`, perDay[key], FREE_PLAN[key]),
+  const usages = {
+    'a lock per minute, warm': await usageOf(LOCK, runs),
+    'a lock and a put per minute, not warm': await usageOf(CRON, runs, NOT_WARM),
+  }
+  return Object.entries(usages).flatMap(([name, perDay]) =>
+    (Object.keys(FREE_PLAN) as (keyof Usage)[]).map((key) =>
+      atMost(`${name}: ${key} per day`, perDay[key], FREE_PLAN[key]),
+    ),
   )
 }
 

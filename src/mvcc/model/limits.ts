@@ -10,8 +10,6 @@ const KiB = 1024
  */
 export const HISTORY_ROW_BYTES = 16 * KiB
 
-/** A history row up to this size is cheap to rewrite. */
-export const SMALL_ROW_BYTES = KiB
 /**
  * Once a revision spans this many rows, its remaining rows use the larger size
  * LONG_REVISION_ROW_BYTES. This ensures that one revision has enough rows to delete every key in a
@@ -48,10 +46,6 @@ export const LINK_ROWS = 8
 /** The initial and the maximum number of rows per query in a scan. */
 export const SCAN_FIRST_ROWS = 8
 export const SCAN_PAGE_ROWS = 1024
-/** The maximum number of rows examined by a query that filters out deleted keys. */
-export const SCAN_SKIPPED_ROWS = 10_000
-/** Skipping this many rows in a query costs as much as returning one. */
-export const SKIPPED_PER_ROW = 25
 /**
  * A scan can use the live index if it is at most this many deletes behind, and their keys fit in
  * RECENT_DELETE_BYTES. Up to twice as much is kept in memory.

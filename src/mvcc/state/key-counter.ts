@@ -2,9 +2,11 @@ import { successor } from '../../base/bytes.ts'
 import { blob, firstRow, rowCost, rowLimitAfter } from '../../base/sql.ts'
 import type { Span } from '../model/keys.ts'
 import { perSource } from '../tables/live-index.ts'
-import { type Budget, NewestScan, rowLimit, type ScanSource, SEEN } from '../tables/scan.ts'
+import { type Budget, NewestScan, rowLimit, type ScanSource } from '../tables/scan.ts'
 import type { ReadPoint } from '../tables/versions.ts'
 
+/** Whether a key's newest version is visible at the read point. */
+const SEEN = '(rev < ? OR (rev = ? AND sub < ?))'
 /**
  * Like SEEN, but for the creation of a key, so that the index alone can answer. It has no sub
  * revision, so a revision counts only if the read point is at its end.

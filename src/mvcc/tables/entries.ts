@@ -75,13 +75,6 @@ export function decodeEntries(column: SqlValue | undefined): EntryRecord[] {
   })
 }
 
-/** Joins the `entries` columns of two consecutive rows. */
-export function joinEntries(earlier: SqlValue, later: SqlValue): Uint8Array | null {
-  const entries = [earlier, later].flatMap(decodeEntries)
-  const [first] = entries
-  return first ? encodeEntries(revisionBefore(first), entries, totalsAfter(later)) : null
-}
-
 /** Buffers the records of applied entries until they are flushed. */
 export class AppliedEntries {
   #base = revision(0)

@@ -1,14 +1,7 @@
 import { failInvariant } from '../../base/invariant.ts'
-import { blob } from '../../base/sql.ts'
 import type { Sql } from '../../ports.ts'
 import type { LogIndex, Revision } from '../../types.ts'
-import {
-  HISTORY_ROW_BYTES,
-  LONG_REVISION_ROW_BYTES,
-  LONG_REVISION_ROWS,
-  SMALL_ROW_BYTES,
-} from '../model/limits.ts'
-import { joinEntries } from './entries.ts'
+import { HISTORY_ROW_BYTES, LONG_REVISION_ROW_BYTES, LONG_REVISION_ROWS } from '../model/limits.ts'
 import {
   extendRow,
   insertRow,
@@ -16,16 +9,12 @@ import {
   newestRow,
   type RowContent,
   type RowKey,
-  replaceRow,
-  rowAt,
 } from './history-table.ts'
 
 interface LastRow extends RowKey {
   readonly idx: LogIndex
   /** The total size of the row's versions, or infinity if the row is closed. */
   readonly bytes: number
-  /** Whether `addEntries` may rewrite the row. */
-  readonly isSmall?: boolean
 }
 
 /**
@@ -80,28 +69,7 @@ export class HistoryEnd {
     this.added++
     const isOpen = entries === null && versions !== null
     const bytes = isOpen ? versions.length : Number.POSITIVE_INFINITY
-    const isSmall =
-      versions !== null &&
-      entries !== null &&
-      versions.length + blob(entries).length <= SMALL_ROW_BYTES
-    this.#last = { rev, part, idx, bytes, isSmall }
-  }
-
-  /**
-   * Records entries that changed no keys, such as a lease grant. They join a small last row, as if
-   * they had been flushed with it, because compaction would pay to delete a row of their own.
-   */
-  addEntries(rev: Revision, idx: LogIndex, entries: Uint8Array): void {
-    const last = this.#last
-    // Compaction keeps the newest row, but may have rewritten it.
-    const row = last?.rev === rev && last.isSmall ? rowAt(this.#sql, last) : null
-    if (row === null || row.versions === null || row.entries === null) {
-      this.add(rev, { sub: 0, idx, entries, versions: null })
-      return
-    }
-    const joined = { entries: joinEntries(row.entries, entries), versions: blob(row.versions) }
-    replaceRow(this.#sql, row.key, { sub: row.sub, idx, ...joined })
-    this.#last = { ...row.key, idx, bytes: Number.POSITIVE_INFINITY }
+    this.#last = { rev, part, idx, bytes }
   }
 
   /** Drops the cached last row after other code has changed the table. */

@@ -106,7 +106,7 @@ export class LiveKeys {
   }
 
   /** Whether a scan that has to read all rows may yet be able to switch to the index. */
-  get canLookBack(): boolean {
+  get #canLookBack(): boolean {
     return this.#lookBackFrom !== null && this.#spent < LOOK_BACK_ROWS
   }
 
@@ -118,7 +118,7 @@ export class LiveKeys {
   /** Returns the source for the next page of a scan. A page from an index needs `addDeleted`. */
   sourceAt(at: ReadPoint, budget: { rows: number }): KeySource {
     while (!this.#covers(at)) {
-      if (!this.canLookBack || this.#spent >= this.#allowance || budget.rows <= 0) return 'all'
+      if (!this.#canLookBack || this.#spent >= this.#allowance || budget.rows <= 0) return 'all'
       budget.rows -= this.#lookBack()
     }
     return this.#index

@@ -1,22 +1,15 @@
 import { EMPTY, successor } from '../../base/bytes.ts'
 import {
   blob,
-  firstRow,
   type KeyRows,
   readKeyRows,
   rowCost,
   rowLimitAfter,
   SHORT_KEY,
 } from '../../base/sql.ts'
-import { LONG_KEY_BYTES } from '../../limits.ts'
 import type { Sql, SqlValue } from '../../ports.ts'
 import type { Span } from '../model/keys.ts'
-import {
-  SCAN_FIRST_ROWS,
-  SCAN_PAGE_ROWS,
-  SCAN_SKIPPED_ROWS,
-  SKIPPED_PER_ROW,
-} from '../model/limits.ts'
+import { SCAN_FIRST_ROWS, SCAN_PAGE_ROWS } from '../model/limits.ts'
 import type { VersionRef } from '../model/older-versions.ts'
 import type { Version } from '../model/version.ts'
 import { type KeyState, readPage } from './key-pages.ts'
@@ -28,8 +21,6 @@ import { isVisibleAt, type ReadPoint, type Versions } from './versions.ts'
 const VERSION = `${SHORT_KEY}, rev, sub, create_rev, version, lease, size`
 /** Older versions are needed only for keys that have changed since the read point. */
 const OLDER = 'CASE WHEN rev >= ? THEN older END'
-/** Whether a key's newest version is visible at the read point. */
-export const SEEN = '(rev < ? OR (rev = ? AND sub < ?))'
 const COLUMNS = {
   value: `${VERSION}, value, ${OLDER}`,
   meta: `${VERSION}, NULL, ${OLDER}`,
@@ -37,9 +28,6 @@ const COLUMNS = {
 } as const
 
 type Mode = 'value' | 'meta'
-
-/** After this many consecutive non-live keys, a scan of all rows filters them out in SQL. */
-const DEAD_ROWS_THRESHOLD = 64
 
 /** Two variants of a statement: one for bounded spans and one for unbounded spans. */
 interface SpanStatements {
@@ -53,29 +41,12 @@ function statements(order: string) {
     bounded: select('key >= +? AND key < +?'),
     unbounded: select('key >= +?'),
   })
-  const select =
-    (mode: keyof typeof COLUMNS, from = 'FROM key WHERE') =>
-    (where: string) =>
-      `SELECT ${COLUMNS[mode]} ${from} ${where} ORDER BY key ${order} LIMIT +?`
-  /**
-   * Filters out keys that cannot be live at the read point. Doing this in SQL is cheaper, because
-   * most of the cost is in returning rows.
-   */
-  const present = (mode: Mode) => (where: string) =>
-    select(mode)(`${where} AND CASE WHEN ${SEEN} THEN version > 0 ELSE older IS NOT NULL END`)
+  const select = (mode: keyof typeof COLUMNS, from: string) => (where: string) =>
+    `SELECT ${COLUMNS[mode]} ${from} ${where} ORDER BY key ${order} LIMIT +?`
   return {
     value: perSource((from) => both(select('value', from))),
     meta: perSource((from) => both(select('meta', from))),
     newest: perSource((from) => both(select('newest', from))),
-    present: { value: both(present('value')), meta: both(present('meta')) },
-    /** Finds the next key that is currently live. */
-    live: both(
-      (where) => `SELECT key FROM key WHERE ${where} AND version > 0 ORDER BY key LIMIT 1`,
-    ),
-    /** Finds the key at a given offset. */
-    atOffset: both(
-      (where) => `SELECT key FROM key WHERE ${where} ORDER BY key ${order} LIMIT 1 OFFSET +?`,
-    ),
   }
 }
 
@@ -199,13 +170,7 @@ export class Scan {
     const from = (this.#backward ? rest.end : rest.start) ?? EMPTY
     const limit = rowLimitAfter(from, Math.min(maxRows, Math.max(1, rowsThatFit, this.#deadRows)))
     this.#page = Math.min(SCAN_PAGE_ROWS, this.#page * 4)
-    const { page, remainder } =
-      source === 'all' &&
-      !live.canLookBack &&
-      this.#deadRows >= DEAD_ROWS_THRESHOLD &&
-      from.length <= LONG_KEY_BYTES
-        ? this.#readPresent(rest, limit, budget)
-        : this.#read(source, rest, limit, budget)
+    const { page, remainder } = this.#read(source, rest, limit, budget)
     const large = this.#mode === 'meta' ? -1 : page.findIndex(({ size }) => size > this.#largest)
     const keys = large < 0 ? page : page.slice(0, large)
     const versions = this.#resolveVersions(keys, budget)
@@ -266,73 +231,31 @@ export class Scan {
     const { sql, live } = this.#store
     const { main } = this.#at
     const text = (this.#backward ? BACKWARD : FORWARD)[this.#mode][source]
-    const page = decodePage(readKeyRows(sql, limit, ...bindSpan(text, [main], rest, [])))
+    const page = decodePage(readKeyRows(sql, limit, ...bindSpan(text, [main], rest)))
     if (source !== 'all') {
       const merged = live.addDeleted(page, rest, this.#at, limit, budget, this.#backward)
-      return this.#toPage(rest, merged, null)
+      return this.#toPage(rest, merged)
     }
     live.onTombstonesRead(countTombstones(page))
-    return this.#toPage(rest, page, null)
+    return this.#toPage(rest, page)
   }
 
-  /**
-   * Like `#read`, but omits keys that cannot be live at the read point, and examines a limited
-   * number of rows.
-   */
-  #readPresent(rest: Span, limit: number, budget: Budget): Page {
-    this.#store.flushSpan(rest)
-    const { sql } = this.#store
-    const { main, sub } = this.#at
-    const { present, atOffset: next } = this.#backward ? BACKWARD : FORWARD
-    const key = firstKey(sql.query(...bindSpan(next, [], rest, [SCAN_SKIPPED_ROWS])))
-    budget.rows -= SCAN_SKIPPED_ROWS / SKIPPED_PER_ROW
-    const [near, remainder] = key === null ? [rest, null] : this.#split(rest, key)
-    const query = bindSpan(present[this.#mode], [main], near, [main, main, sub])
-    return this.#toPage(rest, decodePage(readKeyRows(sql, limit, ...query)), remainder)
-  }
-
-  /** `next` is the span to continue with once these rows are exhausted. */
-  #toPage(rest: Span, { keys: page, ended }: KeyPage<NewestVersion>, next: Span | null): Page {
+  #toPage(rest: Span, { keys: page, ended }: KeyPage<NewestVersion>): Page {
     const last = page.at(-1)
-    return { page, remainder: ended || last === undefined ? next : this.#restAfter(rest, last.key) }
-  }
-
-  /**
-   * Splits a span at `key`. In scan order, the first part ends just before `key` and the second
-   * part starts with it.
-   */
-  #split(rest: Span, key: Uint8Array): [Span, Span] {
-    if (!this.#backward)
-      return [
-        { ...rest, end: key },
-        { ...rest, start: key },
-      ]
-    const after = successor(key)
-    return [
-      { ...rest, start: after },
-      { ...rest, end: after },
-    ]
+    return { page, remainder: ended || last === undefined ? null : this.#restAfter(rest, last.key) }
   }
 }
 
 /**
  * Picks the statement variant for a span and builds its parameter list. The span's bounds are
- * placed between the `before` and `after` parameters.
+ * placed after the `before` parameters.
  */
 function bindSpan(
   { bounded, unbounded }: SpanStatements,
   before: readonly SqlValue[],
   { start, end }: Pick<Span, 'start' | 'end'>,
-  after: readonly SqlValue[],
 ): [text: string, ...values: SqlValue[]] {
-  return end === null
-    ? [unbounded, ...before, start, ...after]
-    : [bounded, ...before, start, end, ...after]
-}
-
-function firstKey(rows: Iterable<SqlValue[]>): Uint8Array | null {
-  const row = firstRow(rows)
-  return row === null ? null : blob(row[0])
+  return end === null ? [unbounded, ...before, start] : [bounded, ...before, start, end]
 }
 
 function decodePage({ rows, ended }: KeyRows): KeyPage<NewestVersion> {
@@ -399,27 +322,9 @@ export class NewestScan {
     const { sql } = this.#store
     const keys = readPage(sql, source, rest.start, rest.end, limit)
     if (keys !== null) return { keys, ended: keys.length < limit }
-    const found = readKeyRows(sql, limit, ...bindSpan(FORWARD.newest[source], [], rest, []))
+    const found = readKeyRows(sql, limit, ...bindSpan(FORWARD.newest[source], [], rest))
     budget.rows -= found.rows.length
     return decodePage(found)
-  }
-
-  /**
-   * Skips ahead to the next live key. Only a limited number of rows is examined. If they are all
-   * deleted, the scan continues after them.
-   */
-  skipDeleted(budget: Budget): void {
-    const from = this.#from
-    if (from === null || from.length > LONG_KEY_BYTES) return
-    this.#store.flushSpan(this.#span)
-    const { sql } = this.#store
-    const { end } = this.#span
-    const next = firstKey(
-      sql.query(...bindSpan(FORWARD.atOffset, [], { start: from, end }, [SCAN_SKIPPED_ROWS])),
-    )
-    budget.rows -= SCAN_SKIPPED_ROWS / SKIPPED_PER_ROW
-    const near = { start: from, end: next ?? end }
-    this.#from = firstKey(sql.query(...bindSpan(FORWARD.live, [], near, []))) ?? next
   }
 
   get ended(): boolean {

@@ -411,11 +411,8 @@ export class Versions {
         versions: writer.take(),
       })
     }
-    if (count === 0 && entries !== null) {
-      // The rows of a snapshot stay separate, so that an abandoned import can remove them.
-      if (end === null) history.addEntries(upTo, index, entries)
-      else history.add(end, { sub: 0, idx: index, entries, versions: null })
-    }
+    if (count === 0 && entries !== null)
+      history.add(end ?? upTo, { sub: 0, idx: index, entries, versions: null })
     if (count > 0) this.#unwritten = this.#unwritten.slice(count)
     if (this.unwritten) return
     this.#unwrittenBytes = 0

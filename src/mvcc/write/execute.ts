@@ -255,7 +255,6 @@ function* removeSpan(x: Execution, span: Span, i: number, budget: Budget): Work<
     remove(x, live, i)
     budget.rows -= Math.ceil(keys.length / SCANNED_PER_ROW + live.length / TOMBSTONES_PER_ROW)
     for (const { key } of keys) budget.bytes -= key.length
-    if (live.length === 0) scan.skipDeleted(budget)
     if (scan.ended) break
     if (isExhausted(budget)) yield
   }

@@ -3,7 +3,6 @@
 import { afterAll, expect, onTestFailed, test } from 'vitest'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { MAX_APPLY_LAG, SLICE_BYTES, SLICE_ROWS, SMALL_WRITE_OPS } from '../../../src/limits.ts'
-import { SKIPPED_PER_ROW } from '../../../src/mvcc/model/limits.ts'
 import type { SqlValue } from '../../../src/ports.ts'
 import { requestFromJSON } from '../../../src/proto/json/protojson.ts'
 import * as auth from '../../harness/auth-cluster.ts'
@@ -23,6 +22,9 @@ import {
 } from '../../harness/expensive-calls.ts'
 import { type CallMetadata, keepAlive, Method, put } from '../../harness/requests.ts'
 import type { ICall } from '../../harness/sim-member.ts'
+
+/** Skipping this many rows in a query costs as much as returning one. */
+const SKIPPED_PER_ROW = 25
 
 /** The most work that one member may do while a call waits, in rows. */
 const MAX_WORK = 1.5 * LIVE_KEYS
