@@ -197,7 +197,7 @@ export const FIXED = {
   apiKeyNotInLog: [Code.Unavailable, 'quorate: this member has not received the API key'],
   obsoleteData: [
     Code.FailedPrecondition,
-    'quorate: the data was written by Quorate 0.4.0 or earlier, which this version cannot read. It is unchanged. To start again, deploy a new Worker with "quorate deploy --name <new name>", and point your apps at it. Under "wrangler dev", pass a new directory to --persist-to',
+    'quorate: the data was written by Quorate 0.4.0 or earlier, which this version cannot read. It is unchanged. To start again, point your apps at a new Worker, and create it with "quorate deploy --name <new name>". Under "wrangler dev", pass a new directory to --persist-to',
   ],
   upgradeNotFinalized: [
     Code.FailedPrecondition,

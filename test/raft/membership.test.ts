@@ -187,7 +187,7 @@ describe('a follower', () => {
 describe('an encoded change', () => {
   const ENCODED = Uint8Array.of(1, 0, 1, 0, 3, 2, 1, 0, 0, 0, 0, 0, 0)
 
-  test('has the bytes that earlier releases wrote', () => {
+  test('has a stable encoding', () => {
     expect(encodeConfChange(parseChange('AddLearner(258)'))).toEqual(ENCODED)
   })
 

@@ -136,7 +136,7 @@ test.each([[z.object({})], [v.object({})], [type({})]])(
   },
 )
 
-test('reads and changes the values and the schema that 0.2.0 stored', async () => {
+test('reads and changes values and a schema in their stored form', async () => {
   const { config, other, write } = setUp(APP)
   await write({ checkout: 'false', hosts: '["a"]', retired: '1' })
   const schema = z.toJSONSchema(z.object(FIELDS), { io: 'input' })

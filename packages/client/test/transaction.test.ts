@@ -38,7 +38,7 @@ test('an increment that cannot be settled reports its value', async () => {
   await expect(q.increment('k', 1, { settle: true })).rejects.toMatchObject(error)
 })
 
-test('a missing key beside an increment is not mistaken for an old server', async () => {
+test('a missing key beside an increment is not mistaken for etcd', async () => {
   const q = receiving({ code: 3, message: 'etcdserver: key not found' }, 400)
   const txn = q.txn().then(op.increment('k'), op.put('a', '', { keepTTL: true }))
   await expect(txn.commit()).rejects.toMatchObject({ reason: 'keyNotFound' })
