@@ -53,6 +53,7 @@ const inProcess: ProjectOptions = {
 }
 
 const withProcesses: ProjectOptions = {
+  tags: [{ name: 'release', description: 'Runs in npm test -- release instead of CI.' }],
   globalSetup: ['test/harness/global-setup.ts'],
   testTimeout: process.env.QUORATE_TEST_LONG ? 3_600_000 : 120_000,
   hookTimeout: 120_000,

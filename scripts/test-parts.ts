@@ -7,19 +7,19 @@ import type { Count, Part } from './test-runner.ts'
 
 type Program = Omit<Part, 'name'>
 
-const TYPESCRIPT_PROJECTS = [
-  ...['.', 'tsconfig.edge.json', 'tsconfig.node.json'],
-  ...['client', 'openfeature', 'grpc', 'cli', 'cli/template', 'ui'].map((p) => `packages/${p}`),
-]
+const PACKAGES = ['client', 'openfeature', 'grpc', 'cli', 'ui'].map((name) => `packages/${name}`)
 const KNIP = 'knip -c scripts/knip.config.ts --no-config-hints'
 const STRYKER = ['@stryker-mutator/core@10.1.1', '@stryker-mutator/vitest-runner@10.1.1']
 const SIM = [...NODE_FLAGS, 'test/sim/run.ts']
 
 export const PARTS = {
-  types: shell(
+  types: shell(...['.', ...PACKAGES].map(typeCheck)),
+  /** The types of the tests, the scripts, the benchmarks and the app template. */
+  'types:rest': shell(
     'node scripts/proto/test-codec.ts',
-    // Parallel checkers repeat each other's work, and other parts use the remaining cores.
-    ...TYPESCRIPT_PROJECTS.map((project) => `tsc --singleThreaded -p ${project}`),
+    typeCheck('tsconfig.edge.json'),
+    typeCheck('tsconfig.node.json'),
+    typeCheck('packages/cli/template'),
   ),
   lint: shell('biome check .'),
   layers: node('scripts/check-layers.ts'),
@@ -77,6 +77,11 @@ export function withReport(part: Part, report: string): Part {
   }
 }
 
+/** Parallel checkers would repeat each other's work, and other parts use the remaining cores. */
+function typeCheck(project: string): string {
+  return `tsc --singleThreaded -p ${project}`
+}
+
 function node(...args: string[]): Program {
   return { command: ['node', ...args] }
 }
@@ -116,5 +121,9 @@ function countFromReport(report: JsonTestResults): Count {
     return lines.length === 0 && message ? [`${file}: ${firstLine(message)}`] : lines
   })
   const { numPassedTests: passed, numFailedTests: failed, numPendingTests: skipped } = report
-  return { passed, failed, skipped, failures }
+  const files = report.testResults.map(({ name, startTime, endTime }) => ({
+    name: relative(process.cwd(), name),
+    seconds: (endTime - startTime) / 1000,
+  }))
+  return { passed, failed, skipped, failures, files }
 }

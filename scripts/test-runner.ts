@@ -1,6 +1,12 @@
 /** Runs the parts of a test suite as child processes, shows their progress and counts the results. */
 import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
+import type { Readable } from 'node:stream'
+import { text } from 'node:stream/consumers'
+
+/** A shell script that runs its arguments, and then writes their CPU time to descriptor 3. */
+const TIMED = '"$@" 3>&-; status=$?; times >&3; exit $status'
+const SLOWEST_FILES = 20
 
 export interface Count {
   readonly passed: number
@@ -8,6 +14,8 @@ export interface Count {
   readonly skipped?: number
   /** One line for each failure, repeated in the summary. */
   readonly failures?: readonly string[]
+  /** How long the tests of each file took. */
+  readonly files?: readonly { readonly name: string; readonly seconds: number }[]
 }
 
 export interface Part {
@@ -29,6 +37,8 @@ export type Stage = readonly Track[]
 export interface Result extends Count {
   readonly name: string
   readonly seconds: number
+  /** Includes child processes, except those whose parent was killed first. */
+  readonly cpuSeconds: number
 }
 
 export interface RunOptions {
@@ -49,16 +59,16 @@ export async function runStages(stages: readonly Stage[], options: RunOptions): 
 
 async function runPart(part: Part, { env, print }: RunOptions): Promise<Result> {
   const { name, progress } = part
-  const [program, ...args] = part.command
   const log = (line: string) => print(`[${name}] ${line}`)
   log('started')
   const started = performance.now()
-  const child = spawn(program, args, {
-    stdio: ['ignore', 'pipe', 'pipe'],
+  const child = spawn('sh', ['-c', TIMED, 'sh', ...part.command], {
+    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
     env: { ...process.env, ...env, ...part.env },
   })
+  const times = text(child.stdio[3] as Readable)
   const lines: string[] = []
-  for (const input of [child.stdout, child.stderr])
+  for (const input of [child.stdout, child.stderr] as Readable[])
     createInterface({ input }).on('line', (line) => {
       lines.push(line)
       if (progress?.test(line)) log(line.trim())
@@ -72,10 +82,19 @@ async function runPart(part: Part, { env, print }: RunOptions): Promise<Result> 
   })
   const output = lines.join('\n')
   const seconds = (performance.now() - started) / 1000
-  const result = { ...countResults(part, output, succeeded), name, seconds }
+  const cpuSeconds = sumTimes(await times)
+  const result = { ...countResults(part, output, succeeded), name, seconds, cpuSeconds }
   if (result.failed > 0) print(`\n${output}\n`)
   log(`${formatCounts(result)} in ${seconds.toFixed(1)} s`)
   return result
+}
+
+/** Adds up the durations that the shell's `times` prints, such as "1m2.5s", in seconds. */
+function sumTimes(output: string): number {
+  let total = 0
+  for (const [, minutes, seconds, fraction] of output.matchAll(/(\d+)m(\d+)[.,](\d+)s/g))
+    total += Number(minutes) * 60 + Number(`${seconds}.${fraction}`)
+  return total
 }
 
 function countResults({ count }: Part, output: string, succeeded: boolean): Count {
@@ -90,16 +109,26 @@ function formatCounts({ passed, failed, skipped = 0 }: Count): string {
   return `${passed} passed${failed > 0 ? `, ${failed} FAILED` : ''}${skipped > 0 ? `, ${skipped} skipped` : ''}`
 }
 
-/**
- * Returns the lines of the summary: the failures, then the counts and duration of each part, and the
- * total duration.
- */
+const formatSeconds = (seconds: number): string => `${seconds.toFixed(1).padStart(7)} s`
+
+/** Returns a heading and one line for each of the slowest files, or nothing if no part has files. */
+export function formatSlowestFiles(results: readonly Result[]): string[] {
+  const lines = results
+    .flatMap(({ files = [] }) => files)
+    .sort((a, b) => b.seconds - a.seconds)
+    .slice(0, SLOWEST_FILES)
+    .map(({ name, seconds }) => `${formatSeconds(seconds)}  ${name}`)
+  return lines.length > 0 ? ['Slowest files:', ...lines, ''] : []
+}
+
+/** Returns the failures, then the counts, duration and CPU time of each part, and the totals. */
 export function formatSummary(results: readonly Result[], totalSeconds: number): string[] {
-  const line = (name: string, counts: string, seconds: number): string =>
-    `  ${name.padEnd(14)}${counts.padEnd(36)}${seconds.toFixed(1).padStart(7)} s`
+  const line = (name: string, counts: string, seconds: number, cpu: number): string =>
+    `  ${name.padEnd(14)}${counts.padEnd(36)}${formatSeconds(seconds)}${formatSeconds(cpu)} CPU`
+  const totalCpu = results.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0)
   return [
     ...results.flatMap(({ name, failures = [] }) => failures.map((f) => `FAILED ${name}: ${f}`)),
-    ...results.map((result) => line(result.name, formatCounts(result), result.seconds)),
-    line('total', '', totalSeconds),
+    ...results.map((part) => line(part.name, formatCounts(part), part.seconds, part.cpuSeconds)),
+    line('total', '', totalSeconds, totalCpu),
   ]
 }

@@ -9,9 +9,15 @@ import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { isPartName, PARTS, type PartName, part, withReport } from './test-parts.ts'
-import { formatSummary, type Part, runStages, type Stage } from './test-runner.ts'
+import {
+  formatSlowestFiles,
+  formatSummary,
+  type Part,
+  runStages,
+  type Stage,
+} from './test-runner.ts'
 
-const SUITE_NAMES = ['quick', 'static', 'extended', 'core', 'long'] as const
+const SUITE_NAMES = ['quick', 'static', 'extended', 'release', 'core', 'long'] as const
 type SuiteName = (typeof SUITE_NAMES)[number]
 
 const MAX_SEED = 2 ** 30
@@ -35,34 +41,42 @@ function suites(seed: string, reports: string): Record<SuiteName, readonly Stage
   const seeded = (name: PartName, ...args: string[]) => part(name, '--seed', seed, ...args)
   const sim = (seeds: number, ...args: string[]) =>
     part('sim', '--from', seed, '--seeds', String(seeds), ...args)
-  const fastChecks = [part('layers'), part('planted'), part('tidy'), part('lint')]
-  const slowChecks = [part('generated'), part('unused')]
+  const fastChecks = [part('layers'), part('planted'), part('tidy'), part('lint'), part('types')]
+  const slowChecks = [part('types:rest'), part('generated'), part('unused')]
 
   return {
-    // The checks come first, so that a simple mistake shows within seconds.
-    quick: [
-      [[part('types')], [...fastChecks, sim(2)]],
-      [[withRounds(0.2, vitest('unit', ...withoutSlowTests()))], [vitest('smoke')]],
-    ],
-    static: [[[part('types')], [...fastChecks, ...slowChecks]]],
-    // Tests that use real processes spend much of their time waiting, so several run at once. The
-    // simulator runs alongside them at a low priority.
+    quick: [[[...fastChecks, sim(2), vitest('smoke')], [vitest('unit', ...withoutTag('slow'))]]],
+    static: [[fastChecks, slowChecks]],
+    // What CI runs after the quick suite. Tests that use real processes spend much of their time
+    // waiting, so several run at once. Work without a timeout runs alongside at a low priority.
     extended: [
+      [[vitest('unit', ...withTag('slow'))], [part('build:etcd'), seeded('sale')]],
       [
-        [withRounds(5, vitest('unit'))],
-        [...slowChecks, part('site'), part('build:etcd'), seeded('sale')],
+        [vitest('integration', ...withoutTag('release'))],
+        [
+          seeded('upgrade'),
+          seeded('chaos:strict', '--faults', '15'),
+          seeded('chaos', '--faults', '40'),
+          part('conformance'),
+        ],
+        [...slowChecks, sim(40)].map(lowPriority),
+      ],
+    ],
+    // What CI leaves out, or runs with fewer rounds.
+    release: [
+      [
+        [withRounds(5, vitest('unit', ...randomizedFiles()))],
+        [part('site'), part('build:etcd')],
         [seeded('week'), part('year')],
       ],
       [
-        [vitest('integration')],
+        [vitest('integration', ...withTag('release'))],
         [
           seeded('etcd'),
-          seeded('upgrade'),
           seeded('chaos:strict', '--faults', '20'),
           seeded('chaos', '--faults', '160'),
-          part('conformance'),
         ],
-        [sim(40), part('bugs', '--within', '50')].map(lowPriority),
+        [lowPriority(part('bugs'))],
       ],
     ],
     core: [[[sim(260, ...jobs), part('bugs', ...jobs)]]],
@@ -85,12 +99,25 @@ function lowPriority(part: Part): Part {
   return { ...part, command: ['nice', '-n', '19', ...part.command] }
 }
 
-/** Returns Vitest's arguments to skip slow tests, and to avoid loading files that have no others. */
-function withoutSlowTests(): string[] {
-  const slowFiles = globSync('{test,packages/*/test}/**/*.test.ts').filter((file) =>
-    /^\/\/ @module-tag slow$/m.test(readFileSync(file, 'utf8')),
-  )
-  return ['--tags-filter=!slow', ...slowFiles.map((file) => `--exclude=${file}`)]
+/** Returns Vitest's arguments to skip the tests with `tag`, and the files that have no others. */
+function withoutTag(tag: string): string[] {
+  const files = testFiles(new RegExp(`^// @module-tag ${tag}$`, 'm'))
+  return [`--tags-filter=!${tag}`, ...files.map((file) => `--exclude=${file}`)]
+}
+
+/** Returns Vitest's arguments to run the tests with `tag`, and to load no file that lacks it. */
+function withTag(tag: string): string[] {
+  return [`--tags-filter=${tag}`, ...testFiles(new RegExp(`@module-tag ${tag}|'${tag}'`))]
+}
+
+/** Returns the tests whose number of rounds `withRounds` can change. */
+function randomizedFiles(): string[] {
+  return ['test/fuzz/', ...testFiles(/harness\/seed\.ts/)]
+}
+
+function testFiles(content: RegExp): string[] {
+  const files = globSync('{test,packages/*/test}/**/*.test.ts')
+  return files.filter((file) => content.test(readFileSync(file, 'utf8')))
 }
 
 function runAlone({ command: [program, ...args] }: Part): number {
@@ -123,7 +150,9 @@ async function runSuite(): Promise<number> {
     NO_COLOR: '1',
   }
   const results = await runStages(chosen, { env, print: console.log })
-  console.log(['', ...formatSummary(results, process.uptime())].join('\n'))
+  console.log(
+    ['', ...formatSlowestFiles(results), ...formatSummary(results, process.uptime())].join('\n'),
+  )
   if (suite === 'quick') console.log('Slow tests are skipped. "npm run test:extended" runs them.')
   const failing = results.filter(({ failed }) => failed > 0).map(({ name }) => name)
   if (failing.length > 0)

@@ -10,7 +10,7 @@ if (!Number.isSafeInteger(SEED) || SEED < 0)
     `QUORATE_TEST_SEED is not a non-negative integer: ${process.env.QUORATE_TEST_SEED}`,
   )
 
-/** The unit tests run a fifth of their rounds in `npm test`, and five times as many in CI. */
+/** `npm test -- release` runs five times as many rounds of the unit tests. */
 const FACTOR = Number(process.env.QUORATE_TEST_FACTOR ?? 1)
 if (!Number.isFinite(FACTOR) || FACTOR <= 0)
   throw new Error(

@@ -1,6 +1,11 @@
 /** The test runner never reports success for a part that failed or ran nothing. */
 import { expect, test } from 'vitest'
-import { formatSummary, type Part, runStages } from '../../scripts/test-runner.ts'
+import {
+  formatSlowestFiles,
+  formatSummary,
+  type Part,
+  runStages,
+} from '../../scripts/test-runner.ts'
 
 const node = (code: string): Part['command'] => [process.execPath, '-e', code]
 
@@ -40,15 +45,30 @@ test('shows the progress of a passing part and all output of a failing one, and 
   expect(printed).not.toContain('detail')
 })
 
-test('the summary shows the failures, and then the counts and duration of each part', () => {
+test('the summary shows the failures, and then the counts and times of each part', () => {
   const results = [
-    { name: 'a', passed: 1, failed: 0, skipped: 3, seconds: 10 },
-    { name: 'b', passed: 2, failed: 1, failures: ['reason'], seconds: 5 },
+    { name: 'a', passed: 1, failed: 0, skipped: 3, seconds: 10, cpuSeconds: 12 },
+    { name: 'b', passed: 2, failed: 1, failures: ['reason'], seconds: 5, cpuSeconds: 1 },
   ]
   expect(formatSummary(results, 20).map((line) => line.trim().replace(/ +/g, ' '))).toEqual([
     'FAILED b: reason',
-    'a 1 passed, 3 skipped 10.0 s',
-    'b 2 passed, 1 FAILED 5.0 s',
-    'total 20.0 s',
+    'a 1 passed, 3 skipped 10.0 s 12.0 s CPU',
+    'b 2 passed, 1 FAILED 5.0 s 1.0 s CPU',
+    'total 20.0 s 13.0 s CPU',
   ])
+})
+
+test('reports the CPU time of a part', async () => {
+  const command = node('while (process.cpuUsage().user < 200_000);')
+  const { results } = await run({ name: 'part', command })
+  expect(results[0]?.cpuSeconds).toBeGreaterThan(0.18)
+})
+
+test('lists the twenty slowest files of all parts', () => {
+  const results = Array.from({ length: 21 }, (_, seconds) => {
+    const files = [{ name: `${seconds}.test.ts`, seconds }]
+    return { name: 'part', passed: 1, failed: 0, seconds, cpuSeconds: 0, files }
+  })
+  const lines = formatSlowestFiles(results).map((line) => line.trim())
+  expect([lines[1], lines.at(-2)]).toEqual(['20.0 s  20.test.ts', '1.0 s  1.test.ts'])
 })

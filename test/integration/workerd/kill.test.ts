@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { b64, unb64 } from '../harness/encoding.ts'
-import { kill, post, start, waitForUrl } from '../harness/processes.ts'
+import { b64, unb64 } from '../../harness/encoding.ts'
+import { kill, post, start, waitForUrl } from '../../harness/processes.ts'
 
 const WRITERS = 4
 const WRITES_PER_PHASE = 40
