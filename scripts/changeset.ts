@@ -12,7 +12,9 @@ const CHANGESETS = '@changesets/cli@3.2.0'
 
 const [globs, withRoot] = ['"workspaces": [', '"workspaces": [\n    ".",']
 change('package.json', globs, withRoot)
-const { status } = spawnSync('npx', ['--yes', CHANGESETS, ...process.argv.slice(2)], { stdio: 'inherit' })
+const { status } = spawnSync('npx', ['--yes', CHANGESETS, ...process.argv.slice(2)], {
+  stdio: 'inherit',
+})
 change('package.json', withRoot, globs)
 if (status === 0 && process.argv[2] === 'version') {
   const { version } = JSON.parse(readFileSync('package.json', 'utf8'))

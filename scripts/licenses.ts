@@ -8,7 +8,10 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 /** Returns the name, version and license text of every package among esbuild's input files. */
 export function licenses(inputs: readonly string[]): string {
   const packages = new Set(
-    inputs.flatMap((file) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? []),
+    inputs.flatMap(
+      (file) =>
+        /^.*(?:node_modules|^packages\/\w+\/vendor)\/(?:@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? [],
+    ),
   )
   return [...packages]
     .sort()

@@ -74,5 +74,8 @@ const inputs = [command, worker].flatMap(({ metafile }) => Object.keys(metafile?
 // The dashboard is embedded in the Workers as text, so its dependencies are not among the inputs.
 const { devDependencies } = JSON.parse(readFileSync(join(root, 'packages/ui/package.json'), 'utf8'))
 const thirdParty = Object.keys(devDependencies).filter((name) => !name.startsWith('@quorate/'))
-const dashboardInputs = thirdParty.map((name) => `node_modules/${name}/package.json`)
+const dashboardInputs = [
+  ...thirdParty.map((name) => `node_modules/${name}/package.json`),
+  'packages/ui/vendor/lucide/package.json',
+]
 writeFileSync(join(dist, 'LICENSES.txt'), licenses([...inputs, ...dashboardInputs]))

@@ -69,7 +69,7 @@ function createAssets(): Record<string, Asset> {
 const built = join(packageDir, 'dist/assets.js')
 /** The build inputs that are checked for changes. */
 const SOURCES = [
-  'packages/{ui,client}/{src,scripts}/**',
+  'packages/{ui,client}/{src,scripts,vendor}/**',
   'src/schema/**',
   OPENAPI,
   LOGO,

@@ -1,8 +1,8 @@
 /** The keys that a revision or a rollback changes, with their old and new values. */
 import type { Change } from '@quorate/client'
-import { ArrowRight } from 'lucide'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
+import { ArrowRight } from '../../vendor/lucide/icons.ts'
 import { type Raw, toRaw } from '../keys/raw.ts'
 import { Icon } from '../parts/icon.tsx'
 import { Badge } from '../parts/layout.tsx'

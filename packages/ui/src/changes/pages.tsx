@@ -1,7 +1,14 @@
 /** The Changes page, and the page of one revision. */
 import type { HistoryPage } from '@quorate/client'
-import { Archive, ChevronLeft, ChevronRight, Clock, History, Lock } from 'lucide'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import {
+  Archive,
+  ChevronLeft,
+  ChevronRight,
+  Clock,
+  History,
+  Lock,
+} from '../../vendor/lucide/icons.ts'
 import { usePlainKeys } from '../config/prefixes.tsx'
 import { formatKey, type Raw, rawOf } from '../keys/raw.ts'
 import { Failure } from '../parts/dialog.tsx'

@@ -1,7 +1,7 @@
 /** One revision: who made it, when and why, what it changed, and the ways to undo it. */
 import type { HistoryRevision } from '@quorate/client'
-import { History, type IconNode, Pencil, TimerOff, Undo2 } from 'lucide'
 import { useMemo } from 'preact/hooks'
+import { History, type IconNode, Pencil, TimerOff, Undo2 } from '../../vendor/lucide/icons.ts'
 import { formatKeyCount, formatMessage, type Raw, rawOf, toRaw } from '../keys/raw.ts'
 import { Icon } from '../parts/icon.tsx'
 import { Menu } from '../parts/menu.tsx'

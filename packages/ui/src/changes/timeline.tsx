@@ -1,7 +1,7 @@
 /** A live list of who changed what and when. */
 import type { HistoryRevision } from '@quorate/client'
-import { Archive, ArrowUp, History, Lock, Pause, Play } from 'lucide'
 import { useRef, useState } from 'preact/hooks'
+import { Archive, ArrowUp, History, Lock, Pause, Play } from '../../vendor/lucide/icons.ts'
 import { readableSpans } from '../keys/read.ts'
 import { Failure } from '../parts/dialog.tsx'
 import { Icon } from '../parts/icon.tsx'

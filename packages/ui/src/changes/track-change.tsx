@@ -1,7 +1,13 @@
 /** A toast that shows a committed change reaching each region. See docs/internals/settle.md. */
 import type { SettleMember, SettleProgress } from '@quorate/client'
-import { Check, CircleCheck, LoaderCircle, TriangleAlert, Undo2 } from 'lucide'
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
+import {
+  Check,
+  CircleCheck,
+  LoaderCircle,
+  TriangleAlert,
+  Undo2,
+} from '../../vendor/lucide/icons.ts'
 import { REGIONS } from '../cluster/regions.ts'
 import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'

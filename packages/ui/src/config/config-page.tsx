@@ -1,5 +1,5 @@
 /** The Configuration page: a form for each prefix that has a schema. */
-import { SlidersHorizontal } from 'lucide'
+import { SlidersHorizontal } from '../../vendor/lucide/icons.ts'
 import { Timeline } from '../changes/timeline.tsx'
 import { shortName } from '../keys/raw.ts'
 import { Failure } from '../parts/dialog.tsx'

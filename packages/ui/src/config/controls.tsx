@@ -1,8 +1,8 @@
 /** The controls of a form. Each shows and reports a value as JSON text. */
 import { indentJson } from '@quorate/client/internal'
-import { Plus, X } from 'lucide'
 import { useRef, useState } from 'preact/hooks'
 import type { SchemaObject } from '../../../../src/schema/index.ts'
+import { Plus, X } from '../../vendor/lucide/icons.ts'
 import { Icon } from '../parts/icon.tsx'
 import { lazy } from '../parts/lazy.tsx'
 import { compact } from './fields.ts'

@@ -1,7 +1,8 @@
 /** One field or record of a form. */
-import { Braces, History, Trash2, Undo2 } from 'lucide'
+
 import type { ComponentChildren } from 'preact'
 import { useId, useRef, useState } from 'preact/hooks'
+import { Braces, History, Trash2, Undo2 } from '../../vendor/lucide/icons.ts'
 import { type Raw, shortName } from '../keys/raw.ts'
 import { Icon } from '../parts/icon.tsx'
 import { Badge } from '../parts/layout.tsx'

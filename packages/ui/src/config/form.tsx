@@ -1,7 +1,7 @@
 /** The form of one prefix. */
 import { isFieldName } from '@quorate/client/internal'
-import { Lock } from 'lucide'
 import { useLayoutEffect, useState } from 'preact/hooks'
+import { Lock } from '../../vendor/lucide/icons.ts'
 import { covers, spanOfScope } from '../changes/scope.ts'
 import { useDraft } from '../keys/drafts.ts'
 import { type Raw, rawOf } from '../keys/raw.ts'

@@ -1,9 +1,9 @@
 /** Finds the prefixes that have a schema. The first load includes this, but not the forms. */
 import { isFieldName } from '@quorate/client/internal'
 import { GetSchema } from '@quorate/client/rpc'
-import { SlidersHorizontal } from 'lucide'
 import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
+import { SlidersHorizontal } from '../../vendor/lucide/icons.ts'
 import { contains, type Scope, spanOfScope } from '../changes/scope.ts'
 import { decodeText, folderOf, type Raw, toBytes, toRaw } from '../keys/raw.ts'
 import { QUORUM_WAIT_MS } from '../keys/read.ts'

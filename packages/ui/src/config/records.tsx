@@ -1,7 +1,8 @@
 /** The keys that a schema does not list by name: its records, or else keys that do not belong. */
-import { Plus, Search } from 'lucide'
+
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
+import { Plus, Search } from '../../vendor/lucide/icons.ts'
 import { type Raw, rawOf } from '../keys/raw.ts'
 import { ConfirmDialog } from '../parts/dialog.tsx'
 import { Icon } from '../parts/icon.tsx'

@@ -1,7 +1,7 @@
 /** Shows a form's edits as one diff, and applies them in one transaction. */
 import { MAX_CHANGED_FIELDS } from '@quorate/client/internal'
-import { ArrowRight } from 'lucide'
 import { useMemo, useState } from 'preact/hooks'
+import { ArrowRight } from '../../vendor/lucide/icons.ts'
 import { Diff } from '../changes/diff.tsx'
 import { trackChange } from '../changes/track-change.tsx'
 import { type Raw, shortName, toBytes } from '../keys/raw.ts'

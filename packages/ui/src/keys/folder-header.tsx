@@ -1,7 +1,7 @@
 /** A folder's header, with the actions on all of its keys. */
 
-import { History, Plus, Trash2 } from 'lucide'
 import { useState } from 'preact/hooks'
+import { History, Plus, Trash2 } from '../../vendor/lucide/icons.ts'
 import { covers } from '../changes/scope.ts'
 import { FormLink, formFor, formOf } from '../config/prefixes.tsx'
 import { describeError } from '../parts/describe-error.ts'

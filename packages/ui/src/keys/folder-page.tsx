@@ -1,6 +1,7 @@
 /** A folder as a live table, with search and paging. */
-import { FolderOpen, Lock, Search, SearchX } from 'lucide'
+
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { FolderOpen, Lock, Search, SearchX } from '../../vendor/lucide/icons.ts'
 import { usePrefixes } from '../config/prefixes.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'

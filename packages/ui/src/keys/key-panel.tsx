@@ -1,7 +1,7 @@
 /** The panel for a single key: its value, metadata and actions. */
 import type { Entry } from '@quorate/client'
-import { History, KeyRound, Pencil, Trash2 } from 'lucide'
 import { useEffect, useMemo, useState } from 'preact/hooks'
+import { History, KeyRound, Pencil, Trash2 } from '../../vendor/lucide/icons.ts'
 import { Timeline } from '../changes/timeline.tsx'
 import { FormLink, formFor, usePrefixes } from '../config/prefixes.tsx'
 import { useExpiry } from '../leases/expiry.ts'

@@ -1,6 +1,7 @@
 /** The rows of the key table. On a phone, each row's cells are stacked. */
-import { Folder, KeyRound, Timer } from 'lucide'
+
 import { useRef, useState } from 'preact/hooks'
+import { Folder, KeyRound, Timer } from '../../vendor/lucide/icons.ts'
 import { formFor } from '../config/prefixes.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { Icon } from '../parts/icon.tsx'

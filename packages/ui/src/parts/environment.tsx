@@ -1,6 +1,7 @@
 /** Names the environment that the dashboard changes. Pages, dialogs and the tab's title use it. */
-import { Cloud, Laptop, TriangleAlert } from 'lucide'
+
 import { useEffect } from 'preact/hooks'
+import { Cloud, Laptop, TriangleAlert } from '../../vendor/lucide/icons.ts'
 import { formatKey, rawOf } from '../keys/raw.ts'
 import { clusterName, deploymentName, environment } from '../session.ts'
 import { Icon } from './icon.tsx'

@@ -1,7 +1,7 @@
-import type { IconNode } from 'lucide'
 import { h } from 'preact'
+import type { IconNode } from '../../vendor/lucide/icons.ts'
 
-/** A decorative icon from `lucide`, in the color of the surrounding text. */
+/** A decorative icon, in the color of the surrounding text. */
 export function Icon({ of }: { readonly of: IconNode }) {
   return (
     <svg class="icon" viewBox="0 0 24 24" aria-hidden="true">

@@ -1,7 +1,8 @@
 /** The building blocks of a page. */
-import type { IconNode } from 'lucide'
+
 import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
+import type { IconNode } from '../../vendor/lucide/icons.ts'
 import { Icon } from './icon.tsx'
 
 export interface PageHeaderProps {

@@ -1,7 +1,8 @@
 /** A button that opens a menu. The browser's popover handles Escape and clicks outside. */
-import { Check, Ellipsis, type IconNode } from 'lucide'
+
 import type { ComponentChildren } from 'preact'
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { Check, Ellipsis, type IconNode } from '../../vendor/lucide/icons.ts'
 import { Icon } from './icon.tsx'
 
 export interface MenuItem {

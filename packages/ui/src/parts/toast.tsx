@@ -1,7 +1,8 @@
 /** Notifications in a corner of the window. They stay visible across navigation. */
-import { X } from 'lucide'
+
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useState } from 'preact/hooks'
+import { X } from '../../vendor/lucide/icons.ts'
 import { Icon } from './icon.tsx'
 import type { Tone } from './layout.tsx'
 

@@ -1,6 +1,7 @@
 /** Reports the cluster's problems at the top of every page. */
-import { Pause, TriangleAlert } from 'lucide'
+
 import { useEffect, useState } from 'preact/hooks'
+import { Pause, TriangleAlert } from '../../vendor/lucide/icons.ts'
 import { useCluster } from '../cluster/poll.ts'
 import { Icon } from '../parts/icon.tsx'
 import { useIdle } from '../parts/idle.ts'

@@ -1,4 +1,6 @@
 /** The navigation: a sidebar, or a bar with a menu button on narrow screens. */
+
+import { useEffect, useRef, useState } from 'preact/hooks'
 import {
   History,
   KeyRound,
@@ -12,8 +14,7 @@ import {
   Users,
   Wrench,
   X,
-} from 'lucide'
-import { useEffect, useRef, useState } from 'preact/hooks'
+} from '../../vendor/lucide/icons.ts'
 import { usePlainKeys } from '../config/prefixes.tsx'
 import { Environment } from '../parts/environment.tsx'
 import { Icon } from '../parts/icon.tsx'

@@ -1,5 +1,5 @@
-import { ChevronsUpDown, Database } from 'lucide'
 import { useEffect, useState } from 'preact/hooks'
+import { ChevronsUpDown, Database } from '../../vendor/lucide/icons.ts'
 import { describeError } from '../parts/describe-error.ts'
 import { Icon } from '../parts/icon.tsx'
 import { Menu } from '../parts/menu.tsx'

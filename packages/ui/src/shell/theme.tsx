@@ -1,5 +1,5 @@
-import { SunMoon } from 'lucide'
 import { useState } from 'preact/hooks'
+import { SunMoon } from '../../vendor/lucide/icons.ts'
 import { Icon } from '../parts/icon.tsx'
 import { Menu } from '../parts/menu.tsx'
 
