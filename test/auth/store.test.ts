@@ -467,7 +467,7 @@ function entries(requests: readonly WriteRequest[]): { request: WriteRequest; id
 }
 
 describe('members that apply the same entries', () => {
-  it('have the same auth state, regardless of batching and restarts', () => {
+  it('have the same auth state, regardless of batching and restarts', { tags: 'slow' }, () => {
     let tokens = 0
     fc.assert(
       fc.property(
@@ -547,7 +547,9 @@ describe('a snapshot', () => {
     state.close()
   }
 
-  it('carries the auth state as of its start, installs it with the last chunk, and changes nothing if aborted', () => {
+  it('carries the auth state as of its start, installs it with the last chunk, and changes nothing if aborted', {
+    tags: 'slow',
+  }, () => {
     fc.assert(
       fc.property(
         fc.array(request, { minLength: 3, maxLength: 40 }),

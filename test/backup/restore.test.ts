@@ -254,7 +254,7 @@ describe('a restore rejects', () => {
   })
 })
 
-it('users and roles are restored in chunks, like keys', async () => {
+it('users and roles are restored in chunks, like keys', { tags: 'slow' }, async () => {
   const many = (encode: (name: Uint8Array) => Uint8Array): Pairs =>
     Array.from({ length: 3000 }, (_, i) => {
       const name = bytes(`n${String(i).padStart(5, '0')}`)

@@ -64,7 +64,9 @@ describe('a flood of names', () => {
   const SHORT_FLOOD = MAX_RATE_LIMITED_NAMES + 100
   const LONG_FLOOD = MAX_RATE_LIMITED_CHARS / MAX_USER_NAME_BYTES + 100
 
-  it('stays within the limits on names and characters, however long the names are', () => {
+  it('stays within the limits on names and characters, however long the names are', {
+    tags: 'slow',
+  }, () => {
     const limiter = new RateLimiter(60, 2)
     for (let i = 0; i < LONG_FLOOD; i++) limiter.take(longest(i), 0)
     expect(limiter.usage.chars).toBeLessThanOrEqual(MAX_RATE_LIMITED_CHARS)

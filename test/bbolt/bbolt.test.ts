@@ -91,7 +91,7 @@ describe('writing and reading a file', () => {
     ['two levels of branches', numbered(20_000, 17, 100), 667 + 6 + 1],
     ['three levels of branches', numbered(4000, 900, 900), 2000 + 500 + 125 + 32 + 8 + 2 + 1],
   ]
-  test.each(cases)('%s', async (_, list, pages) => {
+  test.each(cases)('%s', { tags: 'slow' }, async (_, list, pages) => {
     const file = buildFile({ key: list })
     expect(file.length / BBOLT_PAGE_BYTES).toBe(2 + pages + 1)
     expect(toStrings((await readContent(file)).key ?? [])).toEqual(toStrings(list))
@@ -143,7 +143,9 @@ describe('a file written by etcd', () => {
     })
   })
 
-  test('either reads or throws FormatError when a byte is corrupted', async () => {
+  test('either reads or throws FormatError when a byte is corrupted', {
+    tags: 'slow',
+  }, async () => {
     for (let at = 0; at < file.length; at += 7) {
       const broken = file.slice()
       broken[at] = (broken[at] ?? 0) ^ 0xff

@@ -1,4 +1,5 @@
 /** Fuzzes the client API. Every input must get a response, and none may crash a member. */
+// @module-tag slow
 
 import { afterEach, beforeEach, expect, vi } from 'vitest'
 import { httpStatus } from '../../src/base/status.ts'

@@ -2,6 +2,7 @@
  * Fuzzes a member's internal API, which only the edge and peers can reach. Unexpected input (from
  * another version, a bug, or corruption in transit) must be rejected without changing any state.
  */
+// @module-tag slow
 
 import { expect, test } from 'vitest'
 import { encodeListChange } from '../../src/cluster/list-wire.ts'

@@ -285,7 +285,9 @@ describe('limit boundaries', () => {
   }
   const TOO_MANY_REQUESTS = 'etcdserver: too many requests'
 
-  it('MAX_WATCH_KEY_BYTES: a stream can watch exactly this many key bytes', () => {
+  it('MAX_WATCH_KEY_BYTES: a stream can watch exactly this many key bytes', {
+    tags: 'slow',
+  }, () => {
     const { m1 } = Cluster.single()
     const socket = m1.watch()
     for (let n = 0; n < 7; n++)

@@ -1,4 +1,5 @@
 /** Data that is no longer charged to the memory budget must be collectable. */
+// @module-tag slow
 import { expect, test } from 'vitest'
 import { CallServer } from '../../src/durable/call-server.ts'
 import { quorate } from '../../src/proto/generated/member.js'

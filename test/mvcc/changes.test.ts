@@ -128,7 +128,9 @@ test('a page of a large range ends after a bounded scan, and the next ones conti
   expect(allChanges(db.store, history('k', 'l')).map((r) => r.revision)).toEqual([3, 2])
 })
 
-test('a scan misses nothing while compaction merges rows between its slices', () => {
+test('a scan misses nothing while compaction merges rows between its slices', {
+  tags: 'slow',
+}, () => {
   const db = new TestDb()
   const { sql, store } = db
   const filler = put('filler', 'x'.repeat(10_000))

@@ -66,7 +66,7 @@ describe('physical compaction', () => {
     expect(rows(db)).toBeLessThan(40)
   })
 
-  it('leaves the hash unchanged while it runs and afterward', () => {
+  it('leaves the hash unchanged while it runs and afterward', { tags: 'slow' }, () => {
     const db = new TestDb(5)
     applyMany(
       db,

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, it, vi } from 'vitest'
 import { openStore, type WriteRequest } from '../../src/mvcc/index.ts'
 import { CompareResult, CompareTarget, SortOrder, SortTarget } from '../../src/mvcc/model/types.ts'
@@ -241,7 +242,7 @@ describe('statements run and rows read', () => {
     expect(rowsRead(db, () => finish(db.store.read(range('k/', 'l'))))).toBeLessThan(5)
   })
 
-  it('a range skips many invisible keys in a few statements', { tags: 'slow' }, () => {
+  it('a range skips many invisible keys in a few statements', () => {
     const db = new TestDb()
     const few = { ...range('k/', 'l'), limit: 1 }
     const first = (more = {}) => {
@@ -270,9 +271,7 @@ describe('statements run and rows read', () => {
     expect(first({ revision: full })).toEqual(['k/0'])
   })
 
-  it('a lease revocation deletes keys in pages, and a later delete skips them', {
-    tags: 'slow',
-  }, () => {
+  it('a lease revocation deletes keys in pages, and a later delete skips them', () => {
     const db = new TestDb()
     db.apply(grant(5n))
     db.applyAll(entriesOf(puts(20_000, 20_000, { lease: 5n as LeaseId })), 500)

@@ -3,6 +3,7 @@
  * compaction repeatedly merges and empties them. It also covers state that was sent to another
  * member.
  */
+// @module-tag slow
 
 import { expect, it, vi } from 'vitest'
 import type { WriteRequest } from '../../src/mvcc/index.ts'

@@ -1,4 +1,5 @@
 /** Tests the statements that read and write many rows of the key table at once. */
+// @module-tag slow
 import { isDeepStrictEqual } from 'node:util'
 import { expect, it, vi } from 'vitest'
 import { compareBytes } from '../../src/base/bytes.ts'

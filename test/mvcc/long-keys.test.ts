@@ -2,6 +2,7 @@
  * An etcd key can be as large as a request, and a member has only 128 MB of memory. Each step must
  * therefore read fewer keys when the keys or values are large.
  */
+// @module-tag slow
 import { expect, it, vi } from 'vitest'
 import { SLICE_BYTES, SLICE_ROWS } from '../../src/limits.ts'
 import type {
@@ -113,7 +114,6 @@ const ranges: [string, Partial<RangeRequest>][] = [
 ]
 it.each(ranges)(
   'a %s range reads only a few long keys per step, at current and old revisions',
-  { tags: 'slow' },
   (_, overrides) => {
     const { db, read } = filledDb()
     const { revision } = db.store

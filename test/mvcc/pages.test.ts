@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, it } from 'vitest'
 import {
   decodeCursor,
@@ -46,7 +47,7 @@ function readPages(
 }
 
 describe('a paginated range', () => {
-  it('reads at the revision of its first page, despite concurrent writes', { tags: 'slow' }, () => {
+  it('reads at the revision of its first page, despite concurrent writes', () => {
     for (const limit of [0, 1, 7, 100, 2999, 3000, 5000]) {
       const db = filledDb()
       const request = range('k/', 'l', { limit })
@@ -150,7 +151,7 @@ describe('counting keys', () => {
     expect(remaining).toBe(100)
   })
 
-  it('keeps a cached count up to date through puts and deletes', { tags: 'slow' }, () => {
+  it('keeps a cached count up to date through puts and deletes', () => {
     const db = filledDb()
     const request = range('k/', 'l', { countOnly: true })
     finish(db.store.read(request))
@@ -261,9 +262,7 @@ describe('a descending range with a limit', () => {
 })
 
 describe('a range that must load all its keys', () => {
-  it('reports its size, so that the member can reject a response that does not fit in memory', {
-    tags: 'slow',
-  }, () => {
+  it('reports its size, so that the member can reject a response that does not fit in memory', () => {
     const db = new TestDb()
     const big = 'x'.repeat(1_400_000)
     db.applyAll(

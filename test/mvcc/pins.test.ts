@@ -1,4 +1,5 @@
 /** Tests every kind of multi-step read while its data is overwritten, deleted and compacted. */
+// @module-tag slow
 
 import { describe, expect, it } from 'vitest'
 import {

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, it, vi } from 'vitest'
 import { Result, type WriteRequest } from '../../src/mvcc/index.ts'
 import { type LogIndex, logIndex } from '../../src/types.ts'

@@ -57,7 +57,7 @@ test('rejects one key too many, even if it was deleted again, and ignores unchan
 test.each([
   [0, undefined],
   [1, 'rollbackTooLarge'],
-])('%d bytes over the size limit gives the error %s', (extra, reason) => {
+])('%d bytes over the size limit gives the error %s', { tags: 'slow' }, (extra, reason) => {
   const db = new TestDb()
   db.apply(put('k1', 'x'.repeat(MAX_ROLLBACK_BYTES / 2 - 2)))
   const { revision } = db.apply(put('k2', 'x'.repeat(MAX_ROLLBACK_BYTES / 2 - 2 + extra)))

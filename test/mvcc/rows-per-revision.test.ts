@@ -2,6 +2,7 @@
  * A revision can have at most 65,536 history rows. Neither a large request nor a long period
  * without writes may need more.
  */
+// @module-tag slow
 import { expect, it } from 'vitest'
 import type { RequestOp } from '../../src/mvcc/model/types.ts'
 import { del, grant, put, revoke, txn } from './requests.ts'

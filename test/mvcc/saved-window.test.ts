@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test, vi } from 'vitest'
 import type { SqlValue } from '../../src/ports.ts'
 import { Prng } from '../harness/prng.ts'

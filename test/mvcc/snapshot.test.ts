@@ -152,7 +152,9 @@ const plan = fc.record({
 })
 
 describe('a snapshot', () => {
-  it("reproduces the sender's state while the sender keeps writing and the receiver crashes", () => {
+  it("reproduces the sender's state while the sender keeps writing and the receiver crashes", {
+    tags: 'slow',
+  }, () => {
     let incremental = 0
     fc.assert(
       fc.property(plan, (p) => {
@@ -214,7 +216,9 @@ describe('a snapshot', () => {
     expect(incremental).toBeGreaterThan(RUNS / 5)
   })
 
-  it("preserves the receiver's open exports if incremental, and fails them if full", () => {
+  it("preserves the receiver's open exports if incremental, and fails them if full", {
+    tags: 'slow',
+  }, () => {
     let kept = 0
     let ended = 0
     fc.assert(
@@ -256,7 +260,9 @@ describe('a snapshot', () => {
     expect(Math.min(kept, ended)).toBeGreaterThan(RUNS / 20)
   })
 
-  it('keeps the old state usable until the last chunk of a full import, despite crashes', () => {
+  it('keeps the old state usable until the last chunk of a full import, despite crashes', {
+    tags: 'slow',
+  }, () => {
     let used = 0
     fc.assert(
       fc.property(plan, (p) => {
@@ -479,7 +485,7 @@ it('every version stays reachable after a snapshot of a row whose end was compac
 })
 
 describe('an interrupted or invalid snapshot', () => {
-  it('leaves the store and its leases unchanged if it is aborted', () => {
+  it('leaves the store and its leases unchanged if it is aborted', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(plan, fc.integer({ min: 0, max: 8 }), (p, chunks) => {
         const entries = numbered([
@@ -654,7 +660,7 @@ describe('a snapshot with concurrent writes', () => {
     expect(observableState(receiver, 8)).toEqual(observableState(sender, 8))
   })
 
-  it('still contains a lease whose long revocation is not yet visible', () => {
+  it('still contains a lease whose long revocation is not yet visible', { tags: 'slow' }, () => {
     const keys = Array.from({ length: 1100 }, (_, i) =>
       put(`k/${i}`, 'v', { lease: 5n as LeaseId }),
     )

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest'
 import { parseProto, typesOf } from '../../scripts/proto/parse.ts'
 import { decode, encode } from '../../src/etcd/codec.ts'

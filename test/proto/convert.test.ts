@@ -1,3 +1,4 @@
+// @module-tag slow
 import Long from 'long'
 import { describe, expect, it } from 'vitest'
 import { encode } from '../../src/etcd/codec.ts'

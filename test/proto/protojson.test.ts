@@ -233,7 +233,7 @@ describe('a JSON message', () => {
     })
   })
 
-  it('is either written or rejected cleanly for arbitrary protobuf bytes', () => {
+  it('is either written or rejected cleanly for arbitrary protobuf bytes', { tags: 'slow' }, () => {
     for (const name of messageNames()) {
       fc.assert(
         fc.property(fc.uint8Array({ maxLength: 60 }), (wire) => {

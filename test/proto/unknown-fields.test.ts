@@ -1,4 +1,5 @@
 /** Every protobuf reader ignores unknown fields, so that a newer release can add them. */
+// @module-tag slow
 import { globSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'

@@ -99,7 +99,9 @@ describe('a read', () => {
   })
 })
 
-test('random faults after a sleep cause no stale reads and no broken promises', () => {
+test('random faults after a sleep cause no stale reads and no broken promises', {
+  tags: 'slow',
+}, () => {
   const coverage = { ...ZERO_COVERAGE }
   for (const seed of seeds(1500, 50_000))
     new WakeFuzzer(seed, seed % 4 === 0 ? 5 : 3, coverage).run(60)

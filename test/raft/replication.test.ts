@@ -9,7 +9,9 @@ import { syncedLeader, TestNode } from './node.ts'
 const PAIR = { voters: [1, 2] }
 const sum = (sizes: readonly number[]) => sizes.reduce((a, b) => a + b, 0)
 
-test('a new leader repairs any log, and never probes an entry that a rejection has ruled out', () => {
+test('a new leader repairs any log, and never probes an entry that a rejection has ruled out', {
+  tags: 'slow',
+}, () => {
   for (const { leaderLog, followerLog, shared } of logPairs(4)) {
     const label = `${leaderLog} to ${followerLog}`
     const leader = new TestNode({ ...PAIR, log: leaderLog, term: 3 })

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { type } from 'arktype'
 import * as v from 'valibot'
 import { expect, test } from 'vitest'

@@ -1,4 +1,5 @@
 /** The comments in wrangler.toml must show the settings that apply if no variable is set. */
+// @module-tag slow
 import { readFileSync } from 'node:fs'
 import { parse } from 'smol-toml'
 import { expect, test, vi } from 'vitest'

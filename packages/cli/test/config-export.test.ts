@@ -1,3 +1,4 @@
+// @module-tag slow
 import { type ConfigField, defineConfig } from '@quorate/client'
 import { validateField } from '@quorate/client/internal'
 import { toStandardJsonSchema } from '@valibot/to-json-schema'

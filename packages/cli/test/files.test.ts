@@ -1,4 +1,5 @@
 /** Export followed by import preserves every byte, even for hostile keys and values. */
+// @module-tag slow
 
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,5 @@
 /** Argument parsing and command behavior, without a cluster. */
+// @module-tag slow
 import { once } from 'node:events'
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -287,9 +288,7 @@ test('names the command in the error if it cannot be spawned', async () => {
   await expect(call).rejects.toThrow(/^true: /)
 })
 
-test('a command waits for the edge to fail over from a stalled member', {
-  tags: 'slow',
-}, async () => {
+test('a command waits for the edge to fail over from a stalled member', async () => {
   const url = await serve((_, response) => {
     setTimeout(() => response.end('{"header":{"revision":"1"}}'), PROPOSAL_TIMEOUT_MS / 3)
   })

@@ -1,4 +1,5 @@
 /** What `quorate dev` applies to its cluster from quorate.config.ts and the values files. */
+// @module-tag slow
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type ConfigDefinition, connect, defineConfig } from '@quorate/client'

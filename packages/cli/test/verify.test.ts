@@ -1,4 +1,5 @@
 /** The history check of `quorate verify`, and its behavior against a broken server. */
+// @module-tag slow
 import { describe, expect, test, vi } from 'vitest'
 import { type Call, findViolation } from '../src/verify/history.ts'
 import { quorate, serve } from './run.ts'
@@ -77,9 +78,7 @@ async function run(args: string, reply: (method: string, path: string) => Reply 
   return { ...result, requests, deleted }
 }
 
-test('errors fail every check, cannot forge output, and do not prevent the cleanup', {
-  tags: 'slow',
-}, async () => {
+test('errors fail every check, cannot forge output, and do not prevent the cleanup', async () => {
   const { out, code, requests, deleted } = await run('')
   expect(out).toContain('title')
   expect(out.replaceAll('\n', '')).not.toMatch(/[\p{Cc}\p{Cf}]/u)

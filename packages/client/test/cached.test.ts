@@ -109,7 +109,7 @@ function reader(options?: CachedOptions, q = connect({ url })) {
 }
 
 describe('refreshing', () => {
-  test('a hundred thousand reads make one call', async () => {
+  test('a hundred thousand reads make one call', { tags: 'slow' }, async () => {
     const { calls } = cluster('on')
     const { flags } = reader()
     await Promise.all([flags.getAll(), flags.getAll(), advanceTo(10)])
@@ -372,6 +372,7 @@ describe('an outage', () => {
 
   test.each([50, 500, 3000])(
     'with a read every %i ms, only the first waits and logs, until a refresh succeeds',
+    { tags: 'slow' },
     async (interval) => {
       const log = vi.spyOn(console, 'error').mockImplementation(() => {})
       const server = cluster('v0')
@@ -579,19 +580,23 @@ describe('an outage', () => {
       [{ fallback }, 9000],
       [{ fallback }, 60_000],
       [{ maxStale: 5000 }, 2000],
-    ])('is forgotten within ten seconds (%o, a read every %i ms)', async (options, gap) => {
-      const { server, readAt } = await outage(options, fault)
-      Object.assign(server, { latency: 10, lifetime: 5000 })
-      for (const pause of [0, 1, 2000, 5000]) {
-        server.fault = fault
-        for (const end = now() + 70_000; now() < end; ) await readAt(now() + gap)
-        await advanceTo(now() + pause)
-        server.fault = () => undefined
-        server.put(`after${pause}`)
-        // The reader's last attempt may have started at the very end of the outage.
-        expect(await readAt(now() + 10_000)).toMatch(new RegExp(`^after${pause}( after 10)?$`))
-      }
-    })
+    ])(
+      'is forgotten within ten seconds (%o, a read every %i ms)',
+      { tags: 'slow' },
+      async (options, gap) => {
+        const { server, readAt } = await outage(options, fault)
+        Object.assign(server, { latency: 10, lifetime: 5000 })
+        for (const pause of [0, 1, 2000, 5000]) {
+          server.fault = fault
+          for (const end = now() + 70_000; now() < end; ) await readAt(now() + gap)
+          await advanceTo(now() + pause)
+          server.fault = () => undefined
+          server.put(`after${pause}`)
+          // The reader's last attempt may have started at the very end of the outage.
+          expect(await readAt(now() + 10_000)).toMatch(new RegExp(`^after${pause}( after 10)?$`))
+        }
+      },
+    )
   })
 
   test.each([

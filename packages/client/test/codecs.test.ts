@@ -1,4 +1,5 @@
 /** Checks the client's protobuf and JSON codecs against independent implementations. */
+// @module-tag slow
 
 import { expect, test } from 'vitest'
 import type { MessageName } from '../../../src/proto/json/protojson.ts'

@@ -1,4 +1,5 @@
 /** What readers serve if a value is invalid, or if the cluster or a validator fails. */
+// @module-tag slow
 import * as v from 'valibot'
 import { describe, expect, test } from 'vitest'
 import * as z from 'zod'

@@ -1,4 +1,5 @@
 /** What a reader serves once the cluster rejects it, with the real edge and a real member. */
+// @module-tag slow
 import { afterEach, expect, test, vi } from 'vitest'
 import * as z from 'zod'
 import { b64 } from '../../../test/harness/encoding.ts'

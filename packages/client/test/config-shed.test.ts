@@ -1,4 +1,5 @@
 /** The delay that a real member names reaches the reader over every transport. */
+// @module-tag slow
 import { afterEach, expect, test, vi } from 'vitest'
 import { MAX_REFRESHES_PER_SECOND } from '../../../src/limits.ts'
 import { RefreshLimit } from '../../../src/member/api/refresh-limit.ts'

@@ -1,4 +1,5 @@
 /** A mirror's `onChange` in a Worker, without a cluster. */
+// @module-tag slow
 import { expect, test, vi } from 'vitest'
 import { b64, bytes } from '../../../test/harness/encoding.ts'
 import { connect } from '../src/index.ts'

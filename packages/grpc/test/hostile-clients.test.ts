@@ -1,4 +1,5 @@
 /** A client that disconnects at any point or sends garbage affects only its own connection. */
+// @module-tag slow
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
@@ -105,9 +106,7 @@ function flood(client: Client, path: string): () => number {
   return () => flushed
 }
 
-test('applies backpressure to a request stream until a session is open', {
-  tags: 'slow',
-}, async () => {
+test('applies backpressure to a request stream until a session is open', async () => {
   const held: (() => void)[] = []
   const { client, messages, until } = await fakeProxy({
     onUpgrade: (_, __, accept) => held.push(accept),

@@ -1,4 +1,5 @@
 /** The proxy does not multiply the load on a cluster that is failing. */
+// @module-tag slow
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Client } from './client.ts'
 import { drain, fakeProxy, rejecting, type Script } from './fake.ts'

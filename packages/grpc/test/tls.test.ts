@@ -1,4 +1,5 @@
 /** TLS termination in the proxy, in front of a fake cluster that echoes what it receives. */
+// @module-tag slow
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
@@ -142,9 +143,7 @@ test('a trusted CA without --client-cert-auth requires a certificate but derives
   expect(await tokenFor(url, {})).toBe('code -1')
 })
 
-test('rejects missing, revoked and untrusted certificates, and session resumption without one', {
-  tags: 'slow',
-}, async () => {
+test('rejects missing, revoked and untrusted certificates, and session resumption without one', async () => {
   const revoked = issueFor('ann')
   // More entries than the parser accepts by default.
   const crl = writeTemp('crl', createCrl(...Array(4000).fill(server), revoked))

@@ -1,4 +1,5 @@
 /** The schema of a flag, in the validator and in a real member. */
+// @module-tag slow
 import { createRequire } from 'node:module'
 import { connect, defineConfig } from '@quorate/client'
 import { expect, test } from 'vitest'

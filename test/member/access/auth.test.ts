@@ -114,7 +114,7 @@ describe('a token', () => {
     expect(rejectionMessage(() => m1.as(ann).get('a', localRead))).toBe(INVALID_TOKEN)
   })
 
-  it('has the configured TTL and is renewed in time on every member', () => {
+  it('has the configured TTL and is renewed in time on every member', { tags: 'slow' }, () => {
     const machine = {
       ...{ clientURLs: [], peerURLs: {}, tickMs: 100 },
       ...{ maxTxnOps: 128, steadyMs: 0, sleeps: false, tokenTtlMs: 8000 },

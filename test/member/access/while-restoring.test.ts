@@ -2,6 +2,7 @@
  * A member that is installing a snapshot has no auth state and cannot tell that auth is enabled. It
  * must not propose writes that an unauthenticated client may not make.
  */
+// @module-tag slow
 import { describe, expect, it } from 'vitest'
 import { AlarmAction, AlarmType } from '../../../src/etcd/maintenance.ts'
 import { type AuthCluster, addUser, createAuthCluster } from '../../harness/auth-cluster.ts'

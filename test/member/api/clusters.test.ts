@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { WIPE_ATTEMPTS } from '../../../src/limits.ts'
 import { clusterId } from '../../../src/types.ts'
@@ -343,7 +344,6 @@ describe('cluster creation', () => {
 describe('cluster deletion', () => {
   test.each([0, 1, 2, 5, 10, 20, 40, 80, 160])(
     'completes if the leader crashes %i ms after it starts',
-    { tags: 'slow' },
     (ms) => {
       const cluster = new Cluster()
       const record = addCluster(cluster, 'prod')
@@ -388,7 +388,7 @@ describe('cluster deletion', () => {
     for (const m of membersOf(cluster, fresh)) expect(m.keys('k', 'l')).toEqual([])
   })
 
-  test('continues after all members are evicted and the leader is lost', { tags: 'slow' }, () => {
+  test('continues after all members are evicted and the leader is lost', () => {
     const cluster = new Cluster()
     const record = addCluster(cluster, 'prod')
     const [, m2] = membersOf(cluster, record) as Three

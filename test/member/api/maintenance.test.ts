@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterEach, describe, expect, test } from 'vitest'
 import { AlarmAction, AlarmType } from '../../../src/etcd/maintenance.ts'
 import { MAX_ALARMS } from '../../../src/limits.ts'
@@ -43,9 +44,7 @@ describe('alarms', () => {
     expect(rejectionMessage(() => m1.put('page', new Uint8Array(4096)))).toBe(NO_SPACE)
   })
 
-  test('large writes over the quota wait for the alarm as long as the memory budget allows', {
-    tags: 'slow',
-  }, () => {
+  test('large writes over the quota wait for the alarm as long as the memory budget allows', () => {
     const cluster = createCluster({ quotaBytes: 300_000 })
     const { m1, m2, m3 } = cluster
     for (const member of [m2, m3]) member.partition()
@@ -104,7 +103,7 @@ describe('alarms', () => {
     expect(new Set(members.map((m) => m.inspection?.revision))).toEqual(new Set([2]))
   })
 
-  test('rejects more alarms than fit in one row', { tags: 'slow' }, () => {
+  test('rejects more alarms than fit in one row', () => {
     const { m1 } = createCluster()
     for (let i = 1; i <= MAX_ALARMS; i++) m1.alarm(Activate, AlarmType.Corrupt, BigInt(i))
     expect(callOutcome(() => m1.alarm(Activate, AlarmType.Corrupt, 7777n))).toBe(

@@ -1,4 +1,5 @@
 /** The delays that a member names when it sheds cache refreshes. */
+// @module-tag slow
 import { expect, test } from 'vitest'
 import { MAX_REFRESH_DELAY_MS, MAX_REFRESHES_PER_SECOND } from '../../../src/limits.ts'
 import { RefreshLimit } from '../../../src/member/api/refresh-limit.ts'

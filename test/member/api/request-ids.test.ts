@@ -95,7 +95,9 @@ describe('members with different pending requests under the same ID', () => {
     expect(cluster.m1.get('a')).toMatch(/^from m[123]$/)
   })
 
-  it('keep working if one request is a put and the other a very large delete', () => {
+  it('keep working if one request is a put and the other a very large delete', {
+    tags: 'slow',
+  }, () => {
     const cluster = new Cluster({ seed: 5 })
     const { m1, m2, m3, members } = cluster
     for (let from = 0; from < 3000; from += 120)

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterEach, expect, test } from 'vitest'
 import { parseWriteRate } from '../../../src/member/proposal/write-rate-limit.ts'
 import { Cluster } from '../../harness/cluster.ts'
@@ -25,32 +26,24 @@ function exhaust(members = cluster.members): void {
   cluster.until(() => calls.every(({ response }) => response !== undefined))
 }
 
-test.each([1, 3])(
-  'holds for the cluster as a whole if %i members receive writes',
-  { tags: 'slow' },
-  (count) => {
-    createCluster()
-    const seconds = 20
-    const calls = []
-    for (let i = 0; i < 10 * seconds; i++) {
-      calls.push(
-        ...cluster.members
-          .slice(0, count)
-          .flatMap((m) => [1, 2, 3].map(() => m.send(put('k', 'v')))),
-      )
-      cluster.run(100)
-    }
-    cluster.run(1000)
-    const accepted = calls.filter(({ response }) => !response?.code).length
-    expect(accepted).toBeGreaterThanOrEqual(RATE * (seconds - 1))
-    expect(accepted).toBeLessThanOrEqual(RATE * (seconds + count))
-    expect(cluster.members.map((m) => m.revision)).toEqual(Array(3).fill(1 + accepted))
-    const rejected = calls.filter(
-      ({ response }) => response?.reason === LIMITED && !response.unknown,
+test.each([1, 3])('holds for the cluster as a whole if %i members receive writes', (count) => {
+  createCluster()
+  const seconds = 20
+  const calls = []
+  for (let i = 0; i < 10 * seconds; i++) {
+    calls.push(
+      ...cluster.members.slice(0, count).flatMap((m) => [1, 2, 3].map(() => m.send(put('k', 'v')))),
     )
-    expect(rejected).toHaveLength(calls.length - accepted)
-  },
-)
+    cluster.run(100)
+  }
+  cluster.run(1000)
+  const accepted = calls.filter(({ response }) => !response?.code).length
+  expect(accepted).toBeGreaterThanOrEqual(RATE * (seconds - 1))
+  expect(accepted).toBeLessThanOrEqual(RATE * (seconds + count))
+  expect(cluster.members.map((m) => m.revision)).toEqual(Array(3).fill(1 + accepted))
+  const rejected = calls.filter(({ response }) => response?.reason === LIMITED && !response.unknown)
+  expect(rejected).toHaveLength(calls.length - accepted)
+})
 
 test('covers puts, transactions that put, and lease grants', () => {
   createCluster()
@@ -60,7 +53,7 @@ test('covers puts, transactions that put, and lease grants', () => {
   expect(cluster.leader.metricsText()).toMatch(/quorate_limited_total.*limit="writes"/)
 })
 
-test('does not block reads, keepalives, lease expiry or cleanup', { tags: 'slow' }, () => {
+test('does not block reads, keepalives, lease expiry or cleanup', () => {
   createCluster()
   const { leader, follower } = cluster
   const { term } = leader
@@ -123,27 +116,23 @@ test.each([
   ['new writes at the same member', 'leader', () => grant(0, 5)],
   ['new writes at another member', 'follower', () => grant(0, 5)],
   ['one repeated write', 'leader', () => put('k', 'v', { requestId: fixedId(1), retry: true })],
-] as const)(
-  "one account's flood of %s does not use up another's share",
-  { tags: 'slow' },
-  (_, target, write) => {
-    createCluster()
-    const [own, flooded] = [[], []] as [ReturnType<typeof flood>, ReturnType<typeof flood>]
-    const seconds = 30
-    for (let tick = 0; tick < 10 * seconds; tick++) {
-      for (let i = 0; i < 5; i++)
-        flooded.push(cluster[target].send({ ...write(), accountName: 'attacker' }))
-      if (tick >= 20 && tick % 4 === 0)
-        own.push(cluster.leader.send(put('own', 'v', { accountName: 'victim' })))
-      cluster.run(100)
-    }
-    cluster.run(1000)
-    expect(own.filter(({ response }) => response?.code)).toEqual([])
-    const accepted = [...own, ...flooded].filter(({ response }) => !response?.code).length
-    expect(accepted).toBeGreaterThanOrEqual(RATE * (seconds - 2))
-    expect(accepted).toBeLessThanOrEqual(RATE * (seconds + 4))
-  },
-)
+] as const)("one account's flood of %s does not use up another's share", (_, target, write) => {
+  createCluster()
+  const [own, flooded] = [[], []] as [ReturnType<typeof flood>, ReturnType<typeof flood>]
+  const seconds = 30
+  for (let tick = 0; tick < 10 * seconds; tick++) {
+    for (let i = 0; i < 5; i++)
+      flooded.push(cluster[target].send({ ...write(), accountName: 'attacker' }))
+    if (tick >= 20 && tick % 4 === 0)
+      own.push(cluster.leader.send(put('own', 'v', { accountName: 'victim' })))
+    cluster.run(100)
+  }
+  cluster.run(1000)
+  expect(own.filter(({ response }) => response?.code)).toEqual([])
+  const accepted = [...own, ...flooded].filter(({ response }) => !response?.code).length
+  expect(accepted).toBeGreaterThanOrEqual(RATE * (seconds - 2))
+  expect(accepted).toBeLessThanOrEqual(RATE * (seconds + 4))
+})
 
 test('a member that has caught up accepts writes again within seconds', () => {
   createCluster()

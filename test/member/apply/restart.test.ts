@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { callOutcome } from '../../harness/call-errors.ts'
 import { Cluster } from '../../harness/cluster.ts'
 
-test('the log keeps unflushed entries even beyond its size limit', () => {
+test('the log keeps unflushed entries even beyond its size limit', { tags: 'slow' }, () => {
   const c = Cluster.alwaysAwake(3, { log: { tailRows: 16 } })
   const { m1, m2, m3 } = c
   const keys = Array.from({ length: 200 }, (_, i) => `k${i}`)

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { SAFE_MODE_CRASHES } from '../../../src/limits.ts'
 import { StoreState } from '../../../src/mvcc/state/store-state.ts'
@@ -96,9 +97,7 @@ describe('a bug that all members have', () => {
     expect(m1.keys('a', '\0')).toEqual(['a'])
   })
 
-  test('hides a sliced write that fails halfway, and completes it after the fix', {
-    tags: 'slow',
-  }, () => {
+  test('hides a sliced write that fails halfway, and completes it after the fix', () => {
     const cluster = createCluster()
     const { m1 } = cluster
     for (let i = 0; i < 60; i++) m1.call(manyPuts(100, (n) => `k${i}/${n}`))
@@ -163,7 +162,7 @@ describe('a bug that one member has', () => {
     expect(m3.liveEngine.safeMode.failure?.error).toBe('TypeError: planted bug')
   })
 
-  test('moves leadership away for good, even from the preferred leader', { tags: 'slow' }, () => {
+  test('moves leadership away for good, even from the preferred leader', () => {
     const cluster = createCluster({ config: { leaders: ['m1'] } })
     const { m1, m2 } = cluster
     plantPutBug(cluster, [m1])

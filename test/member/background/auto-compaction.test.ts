@@ -117,7 +117,9 @@ describe('automatic compaction', () => {
     cluster.until(() => compacted() > 0, 90 * MINUTE)
   })
 
-  it('by revision runs every five minutes and keeps the configured number of revisions', () => {
+  it('by revision runs every five minutes and keeps the configured number of revisions', {
+    tags: 'slow',
+  }, () => {
     cluster = Cluster.alwaysAwake(3, { ...SLOW_TICKS, retention: { mode: 'revision', count: 10 } })
     put(5)
     cluster.run(6 * MINUTE)

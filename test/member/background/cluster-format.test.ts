@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterEach, describe, expect, test } from 'vitest'
 import { encode } from '../../../src/etcd/codec.ts'
 import { messageToWire, raftMessage } from '../../../src/member/storage/peer-codec.ts'

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterEach, describe, expect, test } from 'vitest'
 import { AlarmAction, AlarmType } from '../../../src/etcd/maintenance.ts'
 import { compareHashes } from '../../../src/member/background/hash-verdict.ts'
@@ -120,9 +121,7 @@ describe('silent corruption', () => {
     expect(completedChecks(cluster)).toBe(2)
   })
 
-  test('is checked for at most once per interval, at the cost of a few rows', {
-    tags: 'slow',
-  }, () => {
+  test('is checked for at most once per interval, at the cost of a few rows', () => {
     const cluster = createCluster({ ...AWAKE, corruptCheckMs: 60_000 })
     const plain = createCluster({ ...AWAKE, corruptCheckMs: 0 })
     const written = [cluster, plain].map((c) => {
@@ -177,9 +176,7 @@ describe('silent corruption', () => {
   })
 })
 
-test('a check runs in slices between writes and compactions without a false alarm', {
-  tags: 'slow',
-}, () => {
+test('a check runs in slices between writes and compactions without a false alarm', () => {
   const cluster = createCluster({ ...AWAKE, corruptCheckMs: 5000 })
   for (let n = 0; n < 40; n++) cluster.m1.call(manyPuts(100, (i) => `k${n}.${i}`))
   for (let n = 0; n < 200; n++) {
@@ -191,7 +188,7 @@ test('a check runs in slices between writes and compactions without a false alar
   expect(alarms(cluster)).toEqual([[], [], []])
 })
 
-test('a check reads many versions per row on each member', { tags: 'slow' }, () => {
+test('a check reads many versions per row on each member', () => {
   const cluster = createCluster({ ...AWAKE, corruptCheckMs: 60_000 })
   for (let n = 0; n < 40; n++) cluster.m1.call(manyPuts(100, (i) => `k${n}.${i}`))
   cluster.run(1000)

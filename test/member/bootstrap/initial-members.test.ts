@@ -2,6 +2,7 @@
  * An initial member must never be initialized twice: with new storage it would forget its votes and
  * acknowledgments.
  */
+// @module-tag slow
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { PIPELINE_TIMEOUT_MS } from '../../../src/limits.ts'
 import { Member } from '../../../src/member/member.ts'

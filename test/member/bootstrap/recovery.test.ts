@@ -209,6 +209,7 @@ describe('recovery', () => {
 
   it.each(Array.from({ length: 20 }, (_, i) => i + 1))(
     'is atomic if the member crashes partway (event %s)',
+    { tags: 'slow' },
     (events) => {
       const c = new Cluster({ seed: SEED + events - 1 })
       c.m1.put('a')

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest'
 import {
   busiestMember,
@@ -167,9 +168,7 @@ describe('leadership follows the preference list', () => {
   })
 })
 
-test('waking resets the counters, so a cluster that only wakes briefly never moves its leader', {
-  tags: 'slow',
-}, () => {
+test('waking resets the counters, so a cluster that only wakes briefly never moves its leader', () => {
   for (const preference of [[], ['m2']]) {
     const placement = new Placement(preference)
     for (let tick = 1; tick < 100 * MINUTE; tick++) {

@@ -1,4 +1,5 @@
 /** Lease expiry in an evicted cluster: which members wake up, when, and at what cost. */
+// @module-tag slow
 import { expect, test } from 'vitest'
 import { loadLeaseSleepMarker } from '../../../src/member/storage/member-table.ts'
 import { Cluster } from '../../harness/cluster.ts'

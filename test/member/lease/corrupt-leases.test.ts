@@ -2,6 +2,7 @@
  * While the CORRUPT alarm is active, expired leases are kept, as in etcd, and cost nothing. They
  * are revoked once the alarm is disarmed.
  */
+// @module-tag slow
 import { afterEach, describe, expect, test } from 'vitest'
 import { AlarmAction, AlarmType } from '../../../src/etcd/maintenance.ts'
 import { Cluster, type Config } from '../../harness/cluster.ts'
@@ -38,21 +39,15 @@ function expireUnderAlarm(cluster: Cluster, count = 1, waitMs = HOUR): void {
 const indexes = (cluster: Cluster) => cluster.members.map((n) => n.engine?.log.lastIndex() ?? 0)
 
 describe('while CORRUPT is active', () => {
-  test.each([1, 300])(
-    '%d expired leases keep their keys, and the cluster sleeps',
-    { tags: 'slow' },
-    (count) => {
-      const cluster = createCluster()
-      expireUnderAlarm(cluster, count)
-      expect(cluster.asleep).toBe(true)
-      for (const id of [1, count]) expect(cluster.hasLease(id)).toBe(true)
-      expect(cluster.m2.timeToLive(count)).toMatchObject({ keys: [`k${count}`] })
-    },
-  )
+  test.each([1, 300])('%d expired leases keep their keys, and the cluster sleeps', (count) => {
+    const cluster = createCluster()
+    expireUnderAlarm(cluster, count)
+    expect(cluster.asleep).toBe(true)
+    for (const id of [1, count]) expect(cluster.hasLease(id)).toBe(true)
+    expect(cluster.m2.timeToLive(count)).toMatchObject({ keys: [`k${count}`] })
+  })
 
-  test('expired leases cause no proposals, alarms or row writes, asleep or awake', {
-    tags: 'slow',
-  }, () => {
+  test('expired leases cause no proposals, alarms or row writes, asleep or awake', () => {
     for (const [sleepAfterTicks, waitMs] of [
       [10, HOUR],
       [Number.POSITIVE_INFINITY, HOUR / 20],

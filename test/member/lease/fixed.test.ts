@@ -1,4 +1,5 @@
 /** Fixed leases, and the correction of due times from a fast clock. All times are virtual. */
+// @module-tag slow
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { AlarmAction, AlarmType } from '../../../src/etcd/maintenance.ts'
 import { LEASE_SWEEP_ROWS, MAX_EXPIRING } from '../../../src/limits.ts'

@@ -184,25 +184,29 @@ describe('after a leader change, a lease', () => {
   it.each([
     ['is partitioned', 'partition'],
     ['crashes', 'crash'],
-  ] as const)('whose leader %s expires at most one TTL late and never early', (_, fault) => {
-    for (const [i, seed] of seeds(4, 20).entries()) {
-      cluster?.dispose()
-      cluster = Cluster.alwaysAwake(seed)
-      const old = cluster.leader
-      old.grant(7, 6)
-      cluster.run(3000 + (i % 4) * 100)
-      expect(cluster.follower.keepAlive(7)).toBe(6)
-      const renewed = cluster.now
-      cluster.run(1000)
-      if (fault === 'partition') old.partition()
-      else old.kill(60_000)
-      const others = cluster.membersExcept(old)
-      cluster.until(() => !cluster.hasLease(7, others))
-      expect(cluster.now - renewed).toBeGreaterThanOrEqual(6000)
-      // An election of up to about two seconds, then one TTL.
-      expect(cluster.now - renewed).toBeLessThan(1000 + 4000 + 6000 + SLACK_MS)
-    }
-  })
+  ] as const)(
+    'whose leader %s expires at most one TTL late and never early',
+    { tags: 'slow' },
+    (_, fault) => {
+      for (const [i, seed] of seeds(4, 20).entries()) {
+        cluster?.dispose()
+        cluster = Cluster.alwaysAwake(seed)
+        const old = cluster.leader
+        old.grant(7, 6)
+        cluster.run(3000 + (i % 4) * 100)
+        expect(cluster.follower.keepAlive(7)).toBe(6)
+        const renewed = cluster.now
+        cluster.run(1000)
+        if (fault === 'partition') old.partition()
+        else old.kill(60_000)
+        const others = cluster.membersExcept(old)
+        cluster.until(() => !cluster.hasLease(7, others))
+        expect(cluster.now - renewed).toBeGreaterThanOrEqual(6000)
+        // An election of up to about two seconds, then one TTL.
+        expect(cluster.now - renewed).toBeLessThan(1000 + 4000 + 6000 + SLACK_MS)
+      }
+    },
+  )
 
   it('cannot be kept alive by the deposed leader', () => {
     cluster = Cluster.alwaysAwake(20)
@@ -306,7 +310,7 @@ describe('after a leader change with skewed clocks', () => {
 })
 
 describe('in a sleeping cluster, a lease', () => {
-  it("keeps its remaining time across the leader's sleep", () => {
+  it("keeps its remaining time across the leader's sleep", { tags: 'slow' }, () => {
     for (const seed of seeds(2, 20)) {
       cluster?.dispose()
       cluster = Cluster.alwaysAwake(seed)
@@ -429,7 +433,9 @@ describe('with members killed at arbitrary times', () => {
     expect(leader.disk.alarm).not.toBe(null)
   })
 
-  it('every member sets its alarm again, and leases expire without any calls', () => {
+  it('every member sets its alarm again, and leases expire without any calls', {
+    tags: 'slow',
+  }, () => {
     for (const seed of seeds(15, 100)) {
       const prng = new Prng(BigInt(seed), 'deaths')
       cluster?.dispose()

@@ -2,6 +2,7 @@
  * When a lease expires, to the millisecond. Messages take no time here, so every delay comes from a
  * member's own timers.
  */
+// @module-tag slow
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { LEASE_SLACK_MS, LEASE_SLEEP_SLACK_MS, TICK_MS } from '../../../src/limits.ts'
 import { Cluster, type ClusterOptions } from '../../harness/cluster.ts'
@@ -46,7 +47,7 @@ describe.each([0, 1, TICK_MS - 1])('in an awake cluster, %i ms after a tick', (o
     expect(expiry(cluster, granted)).toBe(TTL_MS + untilTick(offsetMs))
   })
 
-  test('a keepalive in the last millisecond restarts the full TTL', { tags: 'slow' }, () => {
+  test('a keepalive in the last millisecond restarts the full TTL', () => {
     const cluster = newCluster({ alwaysAwake: true })
     cluster.run(TICK_MS + offsetMs + 1)
     grant(cluster)

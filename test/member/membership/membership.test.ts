@@ -218,7 +218,7 @@ describe('removing a member', () => {
 })
 
 describe('growing from three members to five and shrinking to one', () => {
-  it.each(seeds(2, 10))('works with sleeps in between, seed %s', (seed) => {
+  it.each(seeds(2, 10))('works with sleeps in between, seed %s', { tags: 'slow' }, (seed) => {
     const c = new Cluster({ seed })
     const at = (): ClusterMember =>
       c.members.find((m) => m.inspection?.uninitialized === false) ?? c.m1
@@ -322,6 +322,7 @@ describe('random membership changes with faults', () => {
   // test/integration/large/membership.test.ts runs many more seeds.
   it.each(seeds(8, 8).map(BigInt))(
     'keep one leader per term, all acknowledged writes and a consistent membership, seed %s',
+    { tags: 'slow' },
     (seed) => {
       runMembershipScenario(new Prng(seed, 'size').pick([1, 2, 3, 3, 5]), seed)
     },

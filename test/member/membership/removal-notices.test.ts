@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest'
 import type { MemberInfo } from '../../../src/cluster/membership.ts'
 import { withUnnotified } from '../../../src/member/membership/removal-notices.ts'
@@ -28,9 +29,7 @@ test('a removed member that returns is notified, even if another stays unreachab
   expect(callOutcome(() => m5.has('a'))).toBe('14 etcdserver: server stopped')
 })
 
-test('the record of a removed member stays small, however long its URLs were', {
-  tags: 'slow',
-}, () => {
+test('the record of a removed member stays small, however long its URLs were', () => {
   const cluster = new Cluster()
   const { m1 } = cluster
   m1.put('a')

@@ -1,4 +1,5 @@
 /** Read replicas: how they are added, what they serve, and what they must not cost. */
+// @module-tag slow
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { firstReplicaId, replicaPeerURL } from '../../../src/cluster/replicas.ts'
 import { MAX_PEER_BYTES, MAX_PROBE_INTERVAL_MS } from '../../../src/limits.ts'
@@ -105,7 +106,7 @@ describe('--max-learners', () => {
 })
 
 describe('a replica', () => {
-  it('serves reads and watches after an eviction without waking anyone', { tags: 'slow' }, () => {
+  it('serves reads and watches after an eviction without waking anyone', () => {
     const { c, replica } = withReplicas(5)
     c.m2.put('b')
     c.sleep()
@@ -170,7 +171,7 @@ describe('a replica', () => {
     )
   })
 
-  it('is never made the leader', { tags: 'slow' }, () => {
+  it('is never made the leader', () => {
     const { c } = withReplicas(1, { alwaysAwake: true, config: { leaders: ['oc', 'replica-oc'] } })
     const { term } = c.leader
     c.run(120_000)
@@ -222,19 +223,15 @@ describe('write latency', () => {
     [['near', 'near', 'near', 'far', 'far']],
     [['near', 'far', 'slow', 'dead', 'hanging']],
     [['hanging', 'hanging', 'hanging', 'hanging', 'hanging', 'hanging']],
-  ])(
-    'is at most 1.05 times that of three voters with replicas that are %j',
-    { tags: 'slow' },
-    (faults) => {
-      for (const exact of [true, false]) {
-        const [alone, actual] = [measure([], exact), measure(faults, exact)]
-        for (const [name, ms] of Object.entries(alone))
-          expect(actual[name], name).toBeLessThanOrEqual(1.05 * ms)
-        // A follower still needs only one round trip.
-        expect(actual['busy, m2']).toBeLessThan(2.2 * VOTER_MS)
-      }
-    },
-  )
+  ])('is at most 1.05 times that of three voters with replicas that are %j', (faults) => {
+    for (const exact of [true, false]) {
+      const [alone, actual] = [measure([], exact), measure(faults, exact)]
+      for (const [name, ms] of Object.entries(alone))
+        expect(actual[name], name).toBeLessThanOrEqual(1.05 * ms)
+      // A follower still needs only one round trip.
+      expect(actual['busy, m2']).toBeLessThan(2.2 * VOTER_MS)
+    }
+  })
 })
 
 describe('lost replicas', () => {
@@ -248,9 +245,7 @@ describe('lost replicas', () => {
     }
   })
 
-  it("use a bounded part of the leader's memory and log, and catch up later", {
-    tags: 'slow',
-  }, () => {
+  it("use a bounded part of the leader's memory and log, and catch up later", () => {
     const { c, replicas } = withReplicas(6, { latencyMs: 1 })
     c.sleep()
     for (const replica of replicas) replica.partition()

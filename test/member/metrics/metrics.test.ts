@@ -236,7 +236,7 @@ describe('etcd-compatible metrics', () => {
     expect(raised()).toBe(0)
   })
 
-  it('a slow apply is counted and logged once', () => {
+  it('a slow apply is counted and logged once', { tags: 'slow' }, () => {
     // A very large delete becomes visible only after a second entry, which takes another round
     // trip.
     const cluster = new Cluster({ seed: 5, latencyMs: SLOW_APPLY_MS })

@@ -1,4 +1,5 @@
 /** The streams between members, and the calls that open them. */
+// @module-tag slow
 import { expect, test } from 'vitest'
 import { STREAM_SILENCE_MS } from '../../../src/limits.ts'
 import { Cluster } from '../../harness/cluster.ts'

@@ -1,4 +1,5 @@
 /** What one account may put into the log before it is applied. */
+// @module-tag slow
 import { beforeEach, expect, test, vi } from 'vitest'
 import {
   GROUP_COMMIT_MS,

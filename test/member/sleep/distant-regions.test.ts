@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, onTestFinished, test } from 'vitest'
 import { Cluster } from '../../harness/cluster.ts'
 import { get } from '../../harness/requests.ts'

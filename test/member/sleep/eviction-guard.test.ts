@@ -1,4 +1,5 @@
 /** The platform evicts an object that receives only stream messages. See SimNode. */
+// @module-tag slow
 import { expect, onTestFinished, test } from 'vitest'
 import { EVICTION_GUARD_MS } from '../../../src/limits.ts'
 import { Cluster, type ClusterOptions } from '../../harness/cluster.ts'

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest'
 import { Cluster } from '../../harness/cluster.ts'
 import { seeds } from '../../harness/seed.ts'

@@ -1,4 +1,5 @@
 /** Members stay in memory for readers and store calls, while Raft sleeps. */
+// @module-tag slow
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { parseWarmClusters } from '../../../src/cluster/warm-clusters.ts'
 import { encode } from '../../../src/etcd/codec.ts'

@@ -209,7 +209,9 @@ test('a member that was partitioned when the others slept is caught up, and all 
   }
 })
 
-test('an absent member is probed six times an hour, and the others sleep in between', () => {
+test('an absent member is probed six times an hour, and the others sleep in between', {
+  tags: 'slow',
+}, () => {
   const cluster = sleepingCluster(3)
   const absent = cluster.follower
   absent.kill()

@@ -1,4 +1,5 @@
 /** A wake reads a bounded number of rows, whatever the size and age of the store. */
+// @module-tag slow
 import { expect, test, vi } from 'vitest'
 import { SLEEP_ENTRIES, TOKEN_TTL_MS } from '../../../src/limits.ts'
 import { TRIM_EVERY } from '../../../src/mvcc/model/limits.ts'

@@ -63,7 +63,9 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 )
 
 describe('the log in SQLite', () => {
-  it('keeps all unapplied entries and a tail through overwrites, conflicts, snapshots and restarts', () => {
+  it('keeps all unapplied entries and a tail through overwrites, conflicts, snapshots and restarts', {
+    tags: 'slow',
+  }, () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
         const sql = new NodeSql()

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, onTestFinished, test } from 'vitest'
 import { AlarmAction, AlarmType } from '../../../src/etcd/maintenance.ts'
 import { RESERVE_ROW_BYTES } from '../../../src/limits.ts'
@@ -43,40 +44,34 @@ test.each([
   [6.5e6, 4000, 3],
   [12e6, 1_000_000, 3],
   [4e6, 50_000, 1],
-])(
-  'a limit of %i bytes acts like NOSPACE (%i-byte values, %i members)',
-  { tags: 'slow' },
-  (max, bytes, size) => {
-    const cluster = createCluster(max, size)
-    const { m1 } = cluster
-    m1.grant(1, 3600)
-    m1.put('leased', 'v', { lease: 1 })
-    const keys = fill(cluster, bytes)
-    expect(cluster.members.flatMap((m) => m.aborts).join()).toContain('SQLITE_FULL')
-    expect(m1.alarm(Get, AlarmType.NoSpace)).not.toEqual([])
+])('a limit of %i bytes acts like NOSPACE (%i-byte values, %i members)', (max, bytes, size) => {
+  const cluster = createCluster(max, size)
+  const { m1 } = cluster
+  m1.grant(1, 3600)
+  m1.put('leased', 'v', { lease: 1 })
+  const keys = fill(cluster, bytes)
+  expect(cluster.members.flatMap((m) => m.aborts).join()).toContain('SQLITE_FULL')
+  expect(m1.alarm(Get, AlarmType.NoSpace)).not.toEqual([])
 
-    // Rejected writes must not use up the released space.
-    for (let i = 0; i < 60; i++)
-      expect(cluster.roundRobin(i).tryCall(put('x', new Uint8Array(200_000)))?.reason).toBe(
-        'noSpace',
-      )
-    for (const member of cluster.members) {
-      expect(member.get('leased')).toBe('v')
-      for (const key of keys.slice(-3)) expect(member.get(key)).toHaveLength(bytes)
-    }
-    cluster.sleep(60_000)
-    cluster.evict()
-    m1.revoke(1)
-    expect(m1.del('k', { rangeEnd: 'l' })).toBeGreaterThanOrEqual(keys.length)
-    m1.compact(m1.revision, { physical: true })
-    cluster.run(30_000)
-    disarm(cluster)
-    m1.put('after')
-    cluster.run(1000)
-    expect(m1.alarm(Get, AlarmType.None)).toEqual([])
-    for (const member of cluster.members) expect(reserved(member)).toBeGreaterThan(0)
-  },
-)
+  // Rejected writes must not use up the released space.
+  for (let i = 0; i < 60; i++)
+    expect(cluster.roundRobin(i).tryCall(put('x', new Uint8Array(200_000)))?.reason).toBe('noSpace')
+  for (const member of cluster.members) {
+    expect(member.get('leased')).toBe('v')
+    for (const key of keys.slice(-3)) expect(member.get(key)).toHaveLength(bytes)
+  }
+  cluster.sleep(60_000)
+  cluster.evict()
+  m1.revoke(1)
+  expect(m1.del('k', { rangeEnd: 'l' })).toBeGreaterThanOrEqual(keys.length)
+  m1.compact(m1.revision, { physical: true })
+  cluster.run(30_000)
+  disarm(cluster)
+  m1.put('after')
+  cluster.run(1000)
+  expect(m1.alarm(Get, AlarmType.None)).toEqual([])
+  for (const member of cluster.members) expect(reserved(member)).toBeGreaterThan(0)
+})
 
 test('the alarm returns if it is disarmed before there is space for the reserve', () => {
   const cluster = createCluster(4e6)
@@ -112,9 +107,7 @@ test('a follower that fills up raises the alarm although it receives no calls', 
   expect(m3.get(last)).toHaveLength(50_000)
 })
 
-test('a small cluster reserves nothing, and the reserve does not count against the quota', {
-  tags: 'slow',
-}, () => {
+test('a small cluster reserves nothing, and the reserve does not count against the quota', () => {
   const cluster = new Cluster({ config: { quotaBytes: 3e6 } })
   onTestFinished(() => cluster.dispose())
   const { m1 } = cluster

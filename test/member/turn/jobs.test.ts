@@ -1,4 +1,5 @@
 /** Large responses: a member holds only a few at a time and never reports a wrong outcome. */
+// @module-tag slow
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { ANONYMOUS_ACCOUNT } from '../../../src/base/accounts.ts'
 import { CallServer } from '../../../src/durable/call-server.ts'
@@ -126,9 +127,7 @@ function ranges({ response }: PendingCall): number[] {
   )
 }
 
-test('a member holds a few large responses at a time and builds the rest as they are fetched', {
-  tags: 'slow',
-}, async () => {
+test('a member holds a few large responses at a time and builds the rest as they are fetched', async () => {
   const ready: CallResponse[] = []
   for (let i = 0; i < 12; i++)
     void send(txnCall(txn(ALL), 60_000)).then((reply) => ready.push(reply))

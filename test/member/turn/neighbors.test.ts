@@ -1,4 +1,5 @@
 /** Small calls on a member that is also running long reads. */
+// @module-tag slow
 import { afterEach, expect, test, vi } from 'vitest'
 import { encode } from '../../../src/etcd/codec.ts'
 import { rangeRequest } from '../../../src/mvcc/index.ts'

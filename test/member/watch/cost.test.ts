@@ -1,4 +1,5 @@
 /** Watches take linear work, in bounded turns. Work is counted, not timed. */
+// @module-tag slow
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { WATCH_REQUESTS_PER_TURN } from '../../../src/limits.ts'
 import { WatchIndex } from '../../../src/mvcc/watch/watch-index.ts'
@@ -36,31 +37,27 @@ describe('10,000 watches on one stream', () => {
   it.each([
     ['one message', WATCHES],
     ['one message each', 1],
-  ])(
-    'are created and canceled in %s with few rows and bytes written',
-    { tags: 'slow' },
-    (_, perMessage) => {
-      const cluster = Cluster.single()
-      const { m1 } = cluster
-      const socket = m1.watchWith({ encoding: 'protobuf' })
-      const written = countWrittenBytes(m1)
-      const rows = m1.disk.rows.written
-      for (const request of [create, cancel]) {
-        for (let i = 0; i < WATCHES; i += perMessage)
-          send(
-            m1,
-            socket,
-            times(perMessage, (n) => request(i + n)),
-          )
-        cluster.run(1000)
-      }
-      expect(responses(socket)).toHaveLength(2 * WATCHES)
-      expect(written.bytes / WATCHES).toBeGreaterThan(10)
-      expect(written.bytes / WATCHES).toBeLessThan(100)
-      expect(m1.disk.rows.written - rows).toBeLessThan(WATCHES / 100)
-      expect([...m1.disk.query('SELECT count(*) FROM watch_stream')]).toEqual([[0]])
-    },
-  )
+  ])('are created and canceled in %s with few rows and bytes written', (_, perMessage) => {
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    const socket = m1.watchWith({ encoding: 'protobuf' })
+    const written = countWrittenBytes(m1)
+    const rows = m1.disk.rows.written
+    for (const request of [create, cancel]) {
+      for (let i = 0; i < WATCHES; i += perMessage)
+        send(
+          m1,
+          socket,
+          times(perMessage, (n) => request(i + n)),
+        )
+      cluster.run(1000)
+    }
+    expect(responses(socket)).toHaveLength(2 * WATCHES)
+    expect(written.bytes / WATCHES).toBeGreaterThan(10)
+    expect(written.bytes / WATCHES).toBeLessThan(100)
+    expect(m1.disk.rows.written - rows).toBeLessThan(WATCHES / 100)
+    expect([...m1.disk.query('SELECT count(*) FROM watch_stream')]).toEqual([[0]])
+  })
 
   it('are checked once for any number of progress requests', () => {
     const cluster = Cluster.single()

@@ -2,6 +2,7 @@
  * Checks etcd's watch guarantees against random histories of puts, deletes, transactions,
  * compactions, sliced writes, slow and reconnecting clients, evictions and snapshots.
  */
+// @module-tag slow
 
 import { expect, it, vi } from 'vitest'
 import type { RequestOp, WriteRequest } from '../../../src/mvcc/model/types.ts'

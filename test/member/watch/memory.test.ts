@@ -1,4 +1,5 @@
 /** Watches hold only the responses being sent in memory, however many keys one revision changes. */
+// @module-tag slow
 import { describe, expect, it, vi } from 'vitest'
 import { MAX_WATCH_MESSAGE_BYTES, SLICE_ROWS, WATCH_TURN_BYTES } from '../../../src/limits.ts'
 import { GatheredResponse } from '../../../src/member/watch/response.ts'

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, it } from 'vitest'
 import { concat } from '../../../src/base/bytes.ts'
 import { MAX_BODY_BYTES } from '../../../src/limits.ts'

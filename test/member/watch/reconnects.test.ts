@@ -23,7 +23,9 @@ function eventsIn(messages: readonly string[]): number {
   return messages.join('').split('"mod_revision"').length - 1
 }
 
-test('many watches that start in the past share history scans, and none misses an event', () => {
+test('many watches that start in the past share history scans, and none misses an event', {
+  tags: 'slow',
+}, () => {
   const cluster = Cluster.single()
   const { m1 } = cluster
   for (let i = 0; i < REVISIONS; i++) m1.put(`k${i % 50}`, new Uint8Array(10))

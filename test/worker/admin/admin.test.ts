@@ -203,7 +203,9 @@ it('every client is an admin of an open deployment while auth is disabled', asyn
   expect(await call('DELETE', `/clusters/${name}`)).toBe(200)
 })
 
-it('can delete a cluster that cannot authorize the call because it is uninitialized', async () => {
+it('can delete a cluster that cannot authorize the call because it is uninitialized', {
+  tags: 'slow',
+}, async () => {
   const { d, name, call } = await openDeployment()
   const created = uniqueName()
   d.fault = ({ methods }) => (methods.includes(15) ? 'before' : null)

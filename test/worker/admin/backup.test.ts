@@ -2,6 +2,7 @@
  * Snapshots and restores with concurrent changes and interruptions. Runs real members on virtual
  * time.
  */
+// @module-tag slow
 import '../../harness/digest.ts'
 import { describe, expect, test } from 'vitest'
 import { FillPass, putSizes } from '../../../src/backup/index.ts'
@@ -199,7 +200,7 @@ describe('a snapshot', () => {
     expect(budget.memory.used).toBe(0)
   })
 
-  test('prefetches one chunk and retries a failed fetch', { tags: 'slow' }, async () => {
+  test('prefetches one chunk and retries a failed fetch', async () => {
     const cluster = populatedCluster()
     for (let j = 0; j < 40; j++) cluster.m1.put(`large${j}`, 'x'.repeat(100_000))
     cluster.run(1000)
@@ -304,9 +305,7 @@ describe('a restore', () => {
     expectConvergence(cluster, hash(source.m1))
   })
 
-  test('leaves no state if it stops at any step, so a later create or restore starts clean', {
-    tags: 'slow',
-  }, async () => {
+  test('leaves no state if it stops at any step, so a later create or restore starts clean', async () => {
     const source = populatedCluster()
     const file = await takeSnapshot(memberClient(source.m1))
     const expected = hash(source.m1)

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test, vi } from 'vitest'
 import { MAX_INITIAL_MEMBERS, USER_LOGIN_BURST } from '../../../src/limits.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
@@ -384,49 +385,44 @@ describe("the edge's cluster location cache", () => {
 
 describe('an interruption at any call', () => {
   const faults = ['before', 'after'] as const
-  test.each(faults)(
-    'lets a retry finish the creation (fault %s delivery)',
-    { tags: 'slow' },
-    async (fault) => {
-      for (let at = 1; ; at++) {
-        const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_ORIGIN)
-        await d.ok('/clusters/default', {}, ADMIN)
-        const name = uniqueName()
-        let calls = 0
-        let interrupted = false
-        d.fault = () => {
-          interrupted ||= ++calls === at
-          return interrupted ? (calls === at ? fault : 'before') : null
-        }
-        const [status] = await d.json('POST', `/clusters/${name}`, { regions: ['weur'] }, ADMIN)
-        d.fault = () => null
-        if (!interrupted) {
-          expect(status).toBe(200)
-          expect(at).toBeGreaterThan(4)
-          return
-        }
-        const again = await d.json('POST', `/clusters/${name}`, { regions: ['weur'] }, ADMIN)
-        // If the fault hit after the last step, the cluster already exists.
-        if (again[0] === 409)
-          expect(again[1].message).toBe(`quorate: cluster ${name} already exists`)
-        else
-          expect(again).toMatchObject([
-            200,
-            { state: 'ready', members: [{ name: 'm1', region: 'weur' }] },
-          ])
-        const { clusters } = (await d.ok('/clusters', {}, ADMIN, 'GET')) as { clusters: Json[] }
-        expect(clusters.map((c) => [c.name, c.state])).toEqual([
-          ['default', 'ready'],
-          [name, 'ready'],
-        ])
-        const { token } = await d.ok(`/clusters/${name}/v3/auth/authenticate`, {
-          name: 'root',
-          password: PASSWORD,
-        })
-        await d.ok(`/clusters/${name}/v3/kv/put`, key('k'), { authorization: String(token) })
+  test.each(faults)('lets a retry finish the creation (fault %s delivery)', async (fault) => {
+    for (let at = 1; ; at++) {
+      const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_ORIGIN)
+      await d.ok('/clusters/default', {}, ADMIN)
+      const name = uniqueName()
+      let calls = 0
+      let interrupted = false
+      d.fault = () => {
+        interrupted ||= ++calls === at
+        return interrupted ? (calls === at ? fault : 'before') : null
       }
-    },
-  )
+      const [status] = await d.json('POST', `/clusters/${name}`, { regions: ['weur'] }, ADMIN)
+      d.fault = () => null
+      if (!interrupted) {
+        expect(status).toBe(200)
+        expect(at).toBeGreaterThan(4)
+        return
+      }
+      const again = await d.json('POST', `/clusters/${name}`, { regions: ['weur'] }, ADMIN)
+      // If the fault hit after the last step, the cluster already exists.
+      if (again[0] === 409) expect(again[1].message).toBe(`quorate: cluster ${name} already exists`)
+      else
+        expect(again).toMatchObject([
+          200,
+          { state: 'ready', members: [{ name: 'm1', region: 'weur' }] },
+        ])
+      const { clusters } = (await d.ok('/clusters', {}, ADMIN, 'GET')) as { clusters: Json[] }
+      expect(clusters.map((c) => [c.name, c.state])).toEqual([
+        ['default', 'ready'],
+        [name, 'ready'],
+      ])
+      const { token } = await d.ok(`/clusters/${name}/v3/auth/authenticate`, {
+        name: 'root',
+        password: PASSWORD,
+      })
+      await d.ok(`/clusters/${name}/v3/kv/put`, key('k'), { authorization: String(token) })
+    }
+  })
 
   test.each(faults)('lets a retry finish the deletion (fault %s delivery)', async (fault) => {
     const d = new Deployment()
@@ -523,7 +519,6 @@ describe('a deployment that requires authentication', () => {
     ],
   ])(
     'keeps users per cluster, and rejects %s from another or a deleted cluster',
-    { tags: 'slow' },
     async (_, extra) => {
       const { d, a, b, login } = await twoClusters(extra)
       const tokens = {
@@ -580,7 +575,7 @@ describe('a deployment that requires authentication', () => {
     }
   })
 
-  test('rate limits password guesses per cluster', { tags: 'slow' }, async () => {
+  test('rate limits password guesses per cluster', async () => {
     const { d, a, b, login } = await twoClusters()
     const name = uniqueName()
     await d.ok(

@@ -2,6 +2,7 @@
  * Follows the procedure in docs/guides/operations.md for recovering from a CORRUPT alarm, as an
  * operator who has only a password because every token has expired.
  */
+// @module-tag slow
 import { describe, expect, test } from 'vitest'
 import { TOKEN_TTL_MS } from '../../../src/limits.ts'
 import '../../harness/digest.ts'

@@ -2,6 +2,7 @@
  * Backups in a deployment with many clusters, and the two forms of access that span clusters:
  * scheduled jobs and client certificates.
  */
+// @module-tag slow
 import { beforeAll, describe, expect, test, vi } from 'vitest'
 import { ADMIN_BACKUP_INTERVAL_MS, ADMIN_BACKUP_MIN_AGE_MS } from '../../../src/limits.ts'
 import { scheduledBackups } from '../../../src/worker/admin/backups.ts'
@@ -139,9 +140,7 @@ describe('the list of clusters', () => {
   const lists = (files: Map<string, Uint8Array>) =>
     [...files.keys()].filter((name) => name.startsWith('_clusters/'))
 
-  test('is backed up with the default cluster, and is enough to rebuild a deployment', {
-    tags: 'slow',
-  }, async () => {
+  test('is backed up with the default cluster, and is enough to rebuild a deployment', async () => {
     const { BACKUPS } = bucket()
     const env = { BACKUPS, QUORATE_ROOT_PASSWORD: PASSWORD }
     const lost = new Deployment(env, REMOTE_ORIGIN)
@@ -394,9 +393,7 @@ describe("a tenant's admin", () => {
     )
   }
 
-  test("finds no hash of the deployment's root password in a snapshot, even after a restore", {
-    tags: 'slow',
-  }, async () => {
+  test("finds no hash of the deployment's root password in a snapshot, even after a restore", async () => {
     const { d, name } = await tenant()
     expect(await hasRootPasswordHash(d, 'default')).toBe(false)
     expect(await hasRootPasswordHash(d, name)).toBe(false)

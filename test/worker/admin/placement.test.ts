@@ -2,6 +2,7 @@
  * Region warnings and jurisdictions. `Deployment` fails a request if the edge addresses an object
  * outside the jurisdiction in its name.
  */
+// @module-tag slow
 import { describe, expect, test } from 'vitest'
 import { Cluster } from '../../harness/cluster.ts'
 import '../../harness/digest.ts'

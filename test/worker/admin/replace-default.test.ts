@@ -1,4 +1,5 @@
 /** Restoring the default cluster in place, including restores that are interrupted at any step. */
+// @module-tag slow
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest'
 import { Method } from '../../../src/worker/context/contract.ts'
 import { forgetLocation } from '../../../src/worker/routing/cluster-locations.ts'
@@ -86,9 +87,7 @@ function isolate(d: Deployment, objects: readonly string[]): void {
 }
 
 describe('a restore with replace=true', () => {
-  test('replaces the data, keeps the named clusters, and can be repeated', {
-    tags: 'slow',
-  }, async () => {
+  test('replaces the data, keeps the named clusters, and can be repeated', async () => {
     const d = deploy()
     const file = await backUp(d)
     const named = await createNamed(d)
@@ -112,7 +111,7 @@ describe('a restore with replace=true', () => {
     expect(await d.ok(named.path, {}, {}, 'DELETE')).toMatchObject({ state: 'deleted' })
   })
 
-  test('creates a cluster that stays warm for its readers', { tags: 'slow' }, async () => {
+  test('creates a cluster that stays warm for its readers', async () => {
     const d = deploy({}, { config: { warmClusters: new Map([['default', 'voters']]) } })
     await replace(d, await backUp(d))
     await d.ok('/members/m2/v3/kv/range', { ...key('k1'), serializable: true, quorate_cache: {} })
@@ -121,7 +120,7 @@ describe('a restore with replace=true', () => {
     expect(warm.map(({ object }) => object)).toEqual(['default.1/m2'])
   })
 
-  test('leaves the admin API working in a new isolate', { tags: 'slow' }, async () => {
+  test('leaves the admin API working in a new isolate', async () => {
     const d = deploy()
     const file = await backUp(d)
     await replace(d, file)
@@ -171,9 +170,7 @@ describe('a restore with replace=true', () => {
     expect(await d.keys('')).toEqual(['k1', 'k2'])
   })
 
-  test('never serves both generations when it is interrupted, and can be run again', {
-    tags: 'slow',
-  }, async () => {
+  test('never serves both generations when it is interrupted, and can be run again', async () => {
     const file = await backUp(deploy())
     const seen = new Set<string>()
     for (let cut = 0, isCut = true; isCut; cut++) {
@@ -216,7 +213,6 @@ describe('a restore with replace=true', () => {
   // The first is sent before the old generation is retired, and the second afterward.
   test.each(['CLUSTER_LIST', 'CLUSTER_CHANGE'] as const)(
     'loses to another restore that finishes during its %s call',
-    { tags: 'slow' },
     async (method) => {
       const d = deploy()
       const first = await backUp(d)
@@ -372,7 +368,7 @@ describe('the old generation', () => {
     expect(await replace(d, file)).toMatchObject({ status: 200, warnings })
   })
 
-  test('includes members that were added later', { tags: 'slow' }, async () => {
+  test('includes members that were added later', async () => {
     const d = deploy()
     const file = await backUp(d)
     await replace(d, file)
@@ -391,9 +387,7 @@ describe('the old generation', () => {
     expect(runningObjects(d).filter((object) => object.startsWith('default.1'))).toEqual([])
   })
 
-  test('needs force if no member has the list of clusters, and reuses no generation', {
-    tags: 'slow',
-  }, async () => {
+  test('needs force if no member has the list of clusters, and reuses no generation', async () => {
     const d = deploy({ QUORATE_ROOT_PASSWORD: PASSWORD })
     await d.ok('/clusters/default', {}, ADMIN)
     const file = await backUp(d, withToken(await d.login('root', PASSWORD)))
@@ -443,7 +437,7 @@ describe('authentication', () => {
   test.each([
     ['simple token', {}],
     ['JWT', JWT],
-  ])('a %s of the old generation is invalid', { tags: 'slow' }, async (_, env) => {
+  ])('a %s of the old generation is invalid', async (_, env) => {
     const d = deploy({ ...env, QUORATE_ROOT_PASSWORD: PASSWORD }, {}, REMOTE_ORIGIN)
     await d.ok('/clusters/default', {}, ADMIN)
     const old = withToken(await d.login('root', PASSWORD))

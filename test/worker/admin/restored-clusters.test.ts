@@ -2,6 +2,7 @@
  * End-to-end restores into named clusters, including restores that are interrupted or deleted at
  * any step.
  */
+// @module-tag slow
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Errors } from '../../../src/errors/index.ts'
 import { withProgress } from '../../../src/worker/admin/progress.ts'
@@ -105,7 +106,7 @@ describe('a restore into a new cluster', () => {
     expect(await d.keys(`/clusters/${name}`)).toEqual(['k1', 'k2', 'k3'])
   })
 
-  test('reports progress on request and ends with the result', { tags: 'slow' }, async () => {
+  test('reports progress on request and ends with the result', async () => {
     const d = new Deployment()
     const large = uniqueName()
     await d.ok(`/clusters/${large}`)
@@ -225,9 +226,7 @@ describe('a restore into a new cluster', () => {
 })
 
 describe('an interrupted restore', () => {
-  test('of a corrupt file stays registered until it is deleted or retried', {
-    tags: 'slow',
-  }, async () => {
+  test('of a corrupt file stays registered until it is deleted or retried', async () => {
     const d = new Deployment()
     const file = await createSnapshot(d)
     const name = uniqueName()
@@ -244,9 +243,7 @@ describe('an interrupted restore', () => {
     expect(await d.keys(`/clusters/${name}`)).toEqual(['k1', 'k2'])
   })
 
-  test('is rejected if it reuses an idempotency key with different parameters or another file', {
-    tags: 'slow',
-  }, async () => {
+  test('is rejected if it reuses an idempotency key with different parameters or another file', async () => {
     const files: Record<string, Uint8Array> = {}
     const d = new Deployment({ BACKUP_FILES: diskService(files) })
     const [file, other] = [
@@ -327,7 +324,6 @@ describe('an interrupted restore', () => {
 
   test.each(['before', 'after'] as const)(
     'can be resumed after a fault at any call (%s delivery)',
-    { tags: 'slow' },
     async (fault) => {
       const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_ORIGIN)
       await d.ok('/clusters/default', {}, ADMIN)
@@ -399,9 +395,7 @@ describe('an interrupted restore', () => {
     expect(logged.mock.calls).toEqual([])
   })
 
-  test('can be deleted at any step, which removes its data and frees the name', {
-    tags: 'slow',
-  }, async () => {
+  test('can be deleted at any step, which removes its data and frees the name', async () => {
     const d = new Deployment()
     const file = await createSnapshot(d)
     const storedCounts: number[] = []
@@ -447,16 +441,12 @@ describe('an interrupted restore', () => {
   })
 })
 
-test.each([0, 60_000])(
-  'a restore keeps a cache lifetime of %i ms',
-  { tags: 'slow' },
-  async (lifetime_ms) => {
-    const d = new Deployment()
-    const lifetime = await d.ok('/v3/settle/lifetime/set', { lifetime_ms })
-    const file = new Uint8Array(await (await d.fetch('/snapshot')).arrayBuffer())
-    const name = uniqueName()
-    expect((await restore(d, `/clusters/${name}/restore`, file))[0]).toBe(200)
-    const restored = await d.ok(`/clusters/${name}/v3/settle/lifetime/get`)
-    expect([restored.lifetime_ms ?? 0, restored.wait_ms]).toEqual([lifetime_ms, lifetime.wait_ms])
-  },
-)
+test.each([0, 60_000])('a restore keeps a cache lifetime of %i ms', async (lifetime_ms) => {
+  const d = new Deployment()
+  const lifetime = await d.ok('/v3/settle/lifetime/set', { lifetime_ms })
+  const file = new Uint8Array(await (await d.fetch('/snapshot')).arrayBuffer())
+  const name = uniqueName()
+  expect((await restore(d, `/clusters/${name}/restore`, file))[0]).toBe(200)
+  const restored = await d.ok(`/clusters/${name}/v3/settle/lifetime/get`)
+  expect([restored.lifetime_ms ?? 0, restored.wait_ms]).toEqual([lifetime_ms, lifetime.wait_ms])
+})

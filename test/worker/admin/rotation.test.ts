@@ -1,4 +1,5 @@
 /** The deployment's root password has the last word: `POST /rotation` and `POST /reset-root`. */
+// @module-tag slow
 import '../../harness/digest.ts'
 import { expect, test, vi } from 'vitest'
 import { replicaPeerURL } from '../../../src/cluster/replicas.ts'

@@ -1,4 +1,5 @@
 /** The edge in front of members in safe mode, and the runbook in docs/guides/operations.md. */
+// @module-tag slow
 import { expect, onTestFinished, test } from 'vitest'
 import '../../harness/digest.ts'
 import { plantPutBug } from '../../harness/apply-bug.ts'
@@ -69,9 +70,7 @@ test('the runbook: save a snapshot, restore it elsewhere, deploy the fix', async
   expect((await d.fetch('/livez')).status).toBe(200)
 })
 
-test('the upgrade status is available in safe mode, and finalizing is blocked', {
-  tags: 'slow',
-}, async () => {
+test('the upgrade status is available in safe mode, and finalizing is blocked', async () => {
   const d = deploy({ QUORATE_ROOT_PASSWORD: PASSWORD })
   await d.ok('/clusters/default', {}, ADMIN)
   poison(d, [...d.cluster.members], await d.login('root', PASSWORD))

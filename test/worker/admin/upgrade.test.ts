@@ -1,4 +1,5 @@
 /** Upgrades, rollbacks and finalization through the admin API, with real members. */
+// @module-tag slow
 import '../../harness/digest.ts'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { readFormat } from '../../../src/mvcc/tables/meta.ts'
@@ -98,9 +99,7 @@ test('a member that alone has unreadable data can be removed and added again', a
   expect(d.cluster.members.at(-1)?.engine?.store.revision).toBe(2)
 })
 
-test('clusters and members that are added before finalizing survive a rollback', {
-  tags: 'slow',
-}, async () => {
+test('clusters and members that are added before finalizing survive a rollback', async () => {
   const { d, deploy } = oldDeployment()
   await put(d, 'k1')
   deploy(NEW)

@@ -1,4 +1,5 @@
 /** Invalid binding props must never widen access. */
+// @module-tag slow
 import { expect, test, vi } from 'vitest'
 import { Code } from '../../../src/errors/index.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'

@@ -1,4 +1,5 @@
 /** The edge's conversion of streams to JSON. Work is counted in bytes of JSON, not in time. */
+// @module-tag slow
 import { afterEach, expect, test, vi } from 'vitest'
 import { JSON_SLICE_BYTES } from '../../../src/limits.ts'
 import { Scratch } from '../../../src/proto/scratch.ts'

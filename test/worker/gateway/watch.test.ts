@@ -223,7 +223,9 @@ describe('responses', () => {
       expect(await chunks.next()).toBe(`{"result":{"watch_id":"${i + 1}"}}\n`)
   })
 
-  test('acknowledges to the member after each batch that the client reads', async () => {
+  test('acknowledges to the member after each batch that the client reads', {
+    tags: 'slow',
+  }, async () => {
     const { post, socket } = edge()
     const chunks = chunkReader(await post('/v3/watch', CREATE))
     const message = `{"result":{"cancel_reason":"${'x'.repeat(100_000)}"}}`

@@ -1,4 +1,5 @@
 /** Which account a caller gets. test/integration/workerd/lockout.test.ts attacks the accounts. */
+// @module-tag slow
 import { expect, test, vi } from 'vitest'
 import { quorate } from '../../../packages/grpc/src/generated/session.js'
 import { UNVERIFIED_POOL, userAccount } from '../../../src/base/accounts.ts'

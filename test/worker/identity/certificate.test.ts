@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { Assertions } from '../../../packages/grpc/src/upstream/assertions.ts'
 import { MIN_SECRET_CHARS } from '../../../src/limits.ts'

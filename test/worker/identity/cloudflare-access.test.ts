@@ -1,4 +1,5 @@
 /** Sign-in with Cloudflare Access. permissions/matrix.test.ts covers every call and transport. */
+// @module-tag slow
 import '../../harness/digest.ts'
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { emailUser } from '../../../src/base/users.ts'

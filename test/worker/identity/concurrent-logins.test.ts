@@ -1,4 +1,5 @@
 /** Bursts of valid credentials wait for each other; bursts of guesses are still limited. */
+// @module-tag slow
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { Code } from '../../../src/errors/index.ts'
 import {
@@ -56,7 +57,7 @@ async function withUser() {
   return { d, m1, name, login }
 }
 
-test('concurrent logins with the right password all succeed', { tags: 'slow' }, async () => {
+test('concurrent logins with the right password all succeed', async () => {
   const { login } = await withUser()
   const count = NETWORK_LOGIN_BURST + 30
   expect(await tally(count, () => login('right', '192.0.2.1'))).toEqual({ 200: count })

@@ -2,6 +2,7 @@
  * Error responses from a deployment that requires authentication. They must not let a remote client
  * flood the log, learn which clusters and members exist, or lock out other users.
  */
+// @module-tag slow
 import { beforeAll, describe, expect, test, vi } from 'vitest'
 import { NETWORK_TOKEN_BURST } from '../../../src/limits.ts'
 import { newKey } from '../../harness/api.ts'

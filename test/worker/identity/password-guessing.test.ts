@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { Errors } from '../../../src/errors/index.ts'
 import {
@@ -56,9 +57,7 @@ describe('password guessing', () => {
     vi.spyOn(console, 'info').mockImplementation(() => {})
   })
 
-  it('limits failed logins per user across addresses, without affecting other users', {
-    tags: 'slow',
-  }, async () => {
+  it('limits failed logins per user across addresses, without affecting other users', async () => {
     const { d, root } = await remoteDeployment()
     const [name, other] = [uniqueName(), uniqueName()]
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
@@ -159,7 +158,6 @@ describe('password guessing', () => {
     ],
   ])(
     'limits %s across all users, without calling a member or affecting its neighbors',
-    { tags: 'slow' },
     async (_, address, neighbor, extraHeaders) => {
       const { d } = await remoteDeployment()
       const unknown = () => ({ name: uniqueName(), password: 'x' })
@@ -241,7 +239,7 @@ describe('password guessing', () => {
       expect([site, await metricsStatus(site)]).toEqual([site, 200])
   })
 
-  it('limits password hashing per network', { tags: 'slow' }, async () => {
+  it('limits password hashing per network', async () => {
     const d = Deployment.single({ QUORATE_OPEN: 'true' }, REMOTE_ORIGIN)
     const statuses = []
     for (let i = 0; i < NETWORK_HASH_BURST + 1; i++) {

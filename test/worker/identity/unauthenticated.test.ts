@@ -2,6 +2,7 @@
  * What an unauthenticated client can do to a deployment that requires authentication. Runs the real
  * edge and real members on virtual time.
  */
+// @module-tag slow
 import bcrypt from 'bcryptjs'
 import { afterEach, beforeEach, describe, expect, it, test, vi } from 'vitest'
 import {
@@ -170,9 +171,7 @@ describe('password guessing against real members', () => {
   /** Returns an address that shares no prefix with an earlier one. */
   const unrelated = (): string => `2001:${++networks}::1`
 
-  it('does not lock a user out of a network that they have logged in from', {
-    tags: 'slow',
-  }, async () => {
+  it('does not lock a user out of a network that they have logged in from', async () => {
     const { d, login, knownAddress } = await protectedDeployment()
     const guess = () =>
       status(d, '/v3/auth/authenticate', { name: 'root', password: 'x' }, from(unrelated()))
@@ -205,20 +204,14 @@ describe('password guessing against real members', () => {
   it.each([
     ['simple tokens', {}],
     ['JWT', JWT],
-  ])(
-    'does not count successful logins, at the edge or the member: %s',
-    { tags: 'slow' },
-    async (_, extra) => {
-      const { d, login, root, knownAddress } = await protectedDeployment(extra)
-      const name = uniqueName()
-      await d.ok('/v3/auth/user/add', { name, password: 'right' }, from(knownAddress, root))
-      for (let i = 0; i < USER_LOGIN_BURST * 2; i++) await login('', name, 'right', network())
-    },
-  )
+  ])('does not count successful logins, at the edge or the member: %s', async (_, extra) => {
+    const { d, login, root, knownAddress } = await protectedDeployment(extra)
+    const name = uniqueName()
+    await d.ok('/v3/auth/user/add', { name, password: 'right' }, from(knownAddress, root))
+    for (let i = 0; i < USER_LOGIN_BURST * 2; i++) await login('', name, 'right', network())
+  })
 
-  it('shares one limit across all ways of guessing the root password', {
-    tags: 'slow',
-  }, async () => {
+  it('shares one limit across all ways of guessing the root password', async () => {
     const { d, other, knownAddress, login } = await protectedDeployment()
     const guesses = [
       () => status(d, '/v3/auth/authenticate', { name: 'root', password: 'x' }, from(unrelated())),
@@ -321,7 +314,7 @@ describe('a JWT', () => {
     ['another user was added', (ok) => ok('/v3/auth/user/add', { name: 'bob', password: 'x' })],
   ]
 
-  test.each(changes)('is rejected by every call after %s', { tags: 'slow' }, async (_, change) => {
+  test.each(changes)('is rejected by every call after %s', async (_, change) => {
     const { d, login, knownAddress } = await protectedDeployment(JWT)
     const ok = async (path: string, body: object) =>
       d.ok(path, body, from(knownAddress, await login()))
@@ -394,7 +387,6 @@ describe('an invalid token', () => {
     ['/v3/cluster/member/list', {}],
   ])(
     'wakes no member, writes no row and needs no quorum, whatever its index: %s',
-    { tags: 'slow' },
     async (path, body) => {
       const { d, other } = await protectedDeployment()
       const awake = () =>
@@ -421,9 +413,7 @@ describe('an invalid token', () => {
     },
   )
 
-  it('is rate limited per network, without affecting valid tokens or other networks', {
-    tags: 'slow',
-  }, async () => {
+  it('is rate limited per network, without affecting valid tokens or other networks', async () => {
     const { d, root, knownAddress } = await protectedDeployment()
     await d.ok('/v3/kv/put', KEY, from(knownAddress, root))
     const attempts = async (address: () => string, n: number) => {
@@ -447,7 +437,7 @@ describe('an invalid token', () => {
     expect(await attempts(network, 1)).toEqual([401])
   })
 
-  it('is rate limited per IPv6 site, across its networks', { tags: 'slow' }, async () => {
+  it('is rate limited per IPv6 site, across its networks', async () => {
     const { d } = await protectedDeployment()
     let n = 0
     const address = () => `2001:db8:77:${(++n).toString(16)}::1`

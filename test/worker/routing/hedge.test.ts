@@ -142,7 +142,9 @@ test('a refresh survives a restart of every member', async () => {
 })
 
 describe('the budget', () => {
-  test('covers every refresh of a stalled member, until the edge avoids that member', async () => {
+  test('covers every refresh of a stalled member, until the edge avoids that member', {
+    tags: 'slow',
+  }, async () => {
     script([silent, fresh, fresh])
     const results = await Promise.all(Array.from({ length: 500 }, () => refresh()))
     expect(results.filter(([from, ms]) => from !== 'm2' || Number(ms) > STEP + 100)).toEqual([])
@@ -178,6 +180,7 @@ describe('the budget', () => {
 
   test.each([0, 1, 2])(
     'finds a majority without member %i one pause after an outage',
+    { tags: 'slow' },
     async (i) => {
       script([stale, stale, stale])
       for (let n = 0; n < 100; n++) await pause(HEDGE_PAUSE_MS).then(() => refresh())

@@ -1,4 +1,5 @@
 /** The round trips of `stm` and of locks, and what they do if the nearest member lags. */
+// @module-tag slow
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import {
   connect,
@@ -136,7 +137,7 @@ describe('stm', () => {
     expect(seen).toEqual([undefined, 'new'])
   })
 
-  test('validates more reads than fit in a transaction', { tags: 'slow' }, async () => {
+  test('validates more reads than fit in a transaction', async () => {
     const { q } = setUpLagging()
     const keys = [...Array.from({ length: 128 }, (_, i) => `k${i}`), 'a']
     const values = await q.stm((tx) => Promise.all(keys.map((key) => read(tx, key))))

@@ -1,4 +1,5 @@
 /** The edge passes one member that the platform reports as overloaded, and stops at the second. */
+// @module-tag slow
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { MAX_PACING_MS } from '../../../src/base/pacer.ts'
 import { Errors } from '../../../src/errors/index.ts'
@@ -195,9 +196,7 @@ describe('with scripted members', () => {
       expect(sentCalls()).toHaveLength(300)
     })
 
-    test('all calls survive a deploy, including those that arrive during it', {
-      tags: 'slow',
-    }, async () => {
+    test('all calls survive a deploy, including those that arrive during it', async () => {
       for (let deploy = 0; deploy < 2; deploy++) {
         resetAll(600)
         const early = puts(300)

@@ -1,4 +1,5 @@
 /** Which member serves a call if the caller has no location. */
+// @module-tag slow
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { b64 } from '../../harness/encoding.ts'
@@ -87,9 +88,7 @@ test('a failed lookup is retried after a minute, and no call waits for the retry
   await expect.poll(() => membersFor(READ)).toEqual(['m3'])
 })
 
-test('a large range that spans pages keeps the extension in its JSON', {
-  tags: 'slow',
-}, async () => {
+test('a large range that spans pages keeps the extension in its JSON', async () => {
   const { d } = await deployment(async () => new Response('colo=SIN\n'))
   for (const key of ['k1', 'k2', 'k3'])
     await d.ok('/v3/kv/put', { key: b64(key), value: b64('v'.repeat(900_000)) })

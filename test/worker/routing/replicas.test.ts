@@ -1,4 +1,5 @@
 /** How an isolate that does not know the membership routes around QUORATE_REPLICAS. */
+// @module-tag slow
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { addedObjectName } from '../../../src/cluster/names.ts'
 import { firstReplicaId, formatReplicas, replicaPeerURL } from '../../../src/cluster/replicas.ts'

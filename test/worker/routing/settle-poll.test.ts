@@ -1,4 +1,5 @@
 /** Whom the edge polls for a settled write, and whose word it takes. The members are scripted. */
+// @module-tag slow
 import { expect, test, vi } from 'vitest'
 import { MAX_MEMBERS, RETRY_AFTER_MS } from '../../../src/limits.ts'
 import { quorate } from '../../../src/proto/generated/member.js'

@@ -1,4 +1,5 @@
 /** Messages, History and Rollback through the edge, with real members. */
+// @module-tag slow
 import '../../harness/digest.ts'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { checkPut } from '../../../src/etcd/rpcs.ts'
@@ -118,9 +119,7 @@ test('a rollback covers the writes that are committed while it is in flight', ()
   expect(follower.keys('k', 'l')).toEqual(['k1', 'k2'])
 })
 
-test('a rollback of thousands of keys is one revision on every member', {
-  tags: 'slow',
-}, async () => {
+test('a rollback of thousands of keys is one revision on every member', async () => {
   const { d, api } = deploy()
   const { leader, members } = d.cluster
   for (let n = 0; n < 20; n++)
@@ -170,7 +169,7 @@ describe('the quota', () => {
     return { cluster, api, rollback, size }
   }
 
-  test('rejects a rollback that may not fit', { tags: 'slow' }, async () => {
+  test('rejects a rollback that may not fit', async () => {
     const { cluster, api, rollback } = fill()
     for (let i = 0; i < 20 && !cluster.leader.tryCall(rollback(i))?.code; i++) cluster.run(1000)
     expect(cluster.leader.tryCall(rollback(0))?.reason).toBe('noSpace')
@@ -178,7 +177,7 @@ describe('the quota', () => {
     expect(Number(dbSizeInUse)).toBeLessThan(quotaBytes)
   })
 
-  test('is not exceeded much by concurrent rollbacks', { tags: 'slow' }, () => {
+  test('is not exceeded much by concurrent rollbacks', () => {
     const { cluster, rollback, size } = fill()
     const calls = Array.from({ length: 60 }, (_, i) => cluster.leader.send(rollback(i)))
     cluster.until(() => calls.every(({ response }) => response !== undefined))

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { MemoryBudget, STALLED_MS } from '../../../src/base/memory-budget.ts'
 import { durableClock } from '../../../src/durable/ports.ts'
@@ -143,9 +144,7 @@ test('a client that waits for a slow page is not evicted', async () => {
   expect((await next).value).toHaveLength(5)
 })
 
-test('completes many more concurrent responses than there is memory for pages', {
-  tags: 'slow',
-}, async () => {
+test('completes many more concurrent responses than there is memory for pages', async () => {
   let peak = 0
   const read = async (stream: ReadableStream<Uint8Array>): Promise<number> => {
     let total = 0
@@ -163,9 +162,7 @@ test('completes many more concurrent responses than there is memory for pages', 
   expect(memory.used).toBe(0)
 })
 
-test('leaves memory in its account for a member in the same isolate to build the page', {
-  tags: 'slow',
-}, async () => {
+test('leaves memory in its account for a member in the same isolate to build the page', async () => {
   const built = (): PageSource => {
     const pages = source(1)
     const next = async () => {

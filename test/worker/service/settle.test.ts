@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Code } from '../../../src/errors/index.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'

@@ -1,4 +1,5 @@
 /** Every stream in the service layer must use bounded memory and clean up when it ends. */
+// @module-tag slow
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { ABANDONED_MS, STALLED_MS } from '../../../src/base/memory-budget.ts'

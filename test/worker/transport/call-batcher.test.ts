@@ -1,4 +1,5 @@
 /** Pipelining between the edge and a member whose responses take a fixed time, on virtual time. */
+// @module-tag slow
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { Method } from '../../../src/worker/context/contract.ts'
 import { SharedTimers } from '../../../src/worker/context/shared-timers.ts'

@@ -2,6 +2,7 @@
  * Limits on a Durable Object's client sockets. The platform throws above its own limit, and a
  * closed socket keeps counting until the client completes the closing handshake.
  */
+// @module-tag slow
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { ClientSockets, type SocketHolder } from '../../../src/durable/sockets.ts'
 import {
@@ -73,9 +74,7 @@ it('gives each user a share of the sockets, also after a restart', () => {
   expect(fill('root')).toBeGreaterThan(MAX_CLIENT_SOCKETS / 20)
 })
 
-it('rejects an upgrade at the limit instead of throwing, counting half-closed sockets', {
-  tags: 'slow',
-}, () => {
+it('rejects an upgrade at the limit instead of throwing, counting half-closed sockets', () => {
   const platform = new Platform()
   const sockets = incarnation(platform)
   for (let i = 0; i < MAX_CLIENT_SOCKETS; i++) expect(open(sockets, null, 0)).toBeNull()

@@ -2,6 +2,7 @@
  * Compares running and new readers of two app versions with a model, after random writes through
  * every tool. A long run stores 10,000 writes. `--silent=false` prints what they covered.
  */
+// @module-tag slow
 import { defineConfig, type Entry } from '@quorate/client'
 import { expect, test, vi } from 'vitest'
 import * as z from 'zod'
@@ -130,7 +131,7 @@ test.each<[Kind, string]>([
   ['fields', 'with'],
   ['entries', 'with'],
   ['entries', 'without'],
-])('readers of %s match the model, %s a published schema', { tags: 'slow' }, run)
+])('readers of %s match the model, %s a published schema', run)
 
 async function run(kind: Kind, schema: string): Promise<void> {
   const prng = new Prng(BigInt(SEED), `${kind} ${schema}`)

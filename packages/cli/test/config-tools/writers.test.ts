@@ -1,4 +1,5 @@
 /** The client, the CLI and the dashboard write a configuration in the same way. */
+// @module-tag slow
 import { defineConfig } from '@quorate/client'
 import { LeaseGrant } from '@quorate/client/rpc'
 import { describe, expect, test } from 'vitest'

@@ -1,4 +1,5 @@
 /** Peer authentication of `quorate etcd` in both directions, against hostile servers and callers. */
+// @module-tag slow
 import { hkdfSync } from 'node:crypto'
 import { once } from 'node:events'
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'

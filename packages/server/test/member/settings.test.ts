@@ -1,3 +1,4 @@
+// @module-tag slow
 import { generateKeyPairSync, X509Certificate } from 'node:crypto'
 import type { LookupAddress } from 'node:dns'
 import { once } from 'node:events'

@@ -1,4 +1,5 @@
 /** Runs the permission matrix through the JSON API. */
+// @module-tag slow
 import '../../../harness/digest.ts'
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { LOCK_CALLS_CHECK_MS, MAX_LOCK_CALLS_PER_LEASE } from '../../../../src/limits.ts'
@@ -49,9 +50,7 @@ describe('a leading byte order mark (U+FEFF) is part of a name', () => {
     expect(await login('alice', PASSWORDS.alice)).toBe(200)
   })
 
-  test('a role named root with a BOM does not become root in a restore', {
-    tags: 'slow',
-  }, async () => {
+  test('a role named root with a BOM does not become root in a restore', async () => {
     const mallory = { name: 'mallory', password: 'm' }
     await api.ok('/v3/auth/role/add', { name: '\ufeffroot' }, root)
     await api.ok('/v3/auth/user/add', mallory, root)
