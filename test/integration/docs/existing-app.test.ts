@@ -2,6 +2,7 @@
  * Takes an existing app through docs/guides/environments.md, to two deployments with root
  * passwords and a colleague. Only Wrangler, the Cloudflare account and the install are replaced.
  */
+// @module-tag release
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { buildSync } from 'esbuild'

@@ -1,4 +1,5 @@
 /** Runs the tutorial's commands as they appear on the page, as far as they go without an account. */
+// @module-tag release
 import { existsSync, readFileSync, realpathSync, renameSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import type { Page } from 'playwright-core'

@@ -1,4 +1,5 @@
 /** Clusters of `quorate etcd`: bootstrap, membership changes and moving data. */
+// @module-tag release
 import { rmSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'

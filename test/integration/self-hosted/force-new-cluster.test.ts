@@ -1,4 +1,5 @@
 /** `quorate etcd --force-new-cluster`. */
+// @module-tag release
 import { expect, test } from 'vitest'
 import { type StartedProcess, temporaryDir } from '../../harness/processes.ts'
 import { call, machines, membersOf, ready } from './machine.ts'

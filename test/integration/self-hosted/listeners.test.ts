@@ -1,4 +1,5 @@
 /** The client, peer and metrics listeners of `quorate etcd`. */
+// @module-tag release
 import { once } from 'node:events'
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { type IncomingMessage, request as plainRequest } from 'node:http'

@@ -1,4 +1,5 @@
 /** `quorate etcd` on storage that is lost or damaged. */
+// @module-tag release
 import { randomBytes } from 'node:crypto'
 import * as fs from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,5 @@
 /** The service binding that `npm start` serves by default. */
+// @module-tag release
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from '@quorate/client'

@@ -1,4 +1,5 @@
 /** Runs the shell commands from the docs and checks that they work as described. */
+// @module-tag release
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

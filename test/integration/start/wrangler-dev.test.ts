@@ -1,4 +1,5 @@
 /** `npx wrangler dev`, which reads wrangler.toml like a real deployment, and also .dev.vars. */
+// @module-tag release
 import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'

@@ -1,4 +1,5 @@
 /** Tests `quorate dev` and the Vite plugin in a Wrangler project with a service binding. */
+// @module-tag release
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs'

@@ -1,4 +1,5 @@
 /** Tests `quorate dev` as users install it: built, in a project without our sources. */
+// @module-tag release
 import { execFileSync, spawn } from 'node:child_process'
 import { cpSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'

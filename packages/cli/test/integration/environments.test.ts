@@ -2,6 +2,7 @@
  * Follows docs/guides/environments.md with two deployments that have a root password. The commands
  * come from its code blocks and its workflow. Only Wrangler and GitHub are replaced.
  */
+// @module-tag release
 import { execFile } from 'node:child_process'
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'

@@ -2,6 +2,7 @@
  * Interrupts `quorate deploy` before and after each wrangler command and each request, and checks
  * what later runs may change.
  */
+// @module-tag release
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'

@@ -2,6 +2,7 @@
  * Installs the packed packages in test/publish/old-app, whose lock file has the oldest supported
  * Wrangler, test pool and Miniflare, and Zod 3. The recipes come from the testing guide.
  */
+// @module-tag release
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { cpSync, globSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'

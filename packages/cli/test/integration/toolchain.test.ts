@@ -1,4 +1,5 @@
 /** What the commands do in a project whose Wrangler is too old, or broken. */
+// @module-tag release
 import { execFile } from 'node:child_process'
 import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'

@@ -2,6 +2,7 @@
  * Finds the Wrangler commands in the documentation and in messages. Runs them with real Wrangler in
  * an app's folder, against a mock of the Cloudflare API.
  */
+// @module-tag release
 import { execFile, execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

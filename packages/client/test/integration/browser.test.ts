@@ -1,4 +1,5 @@
 /** The client in a real browser: calls, watches and locks from a cross-origin page. */
+// @module-tag release
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { fileURLToPath } from 'node:url'

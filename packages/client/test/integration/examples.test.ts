@@ -1,4 +1,5 @@
 /** Runs each example in workerd with its own configuration, and checks the claims in its README. */
+// @module-tag release
 import { execFile, spawn } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

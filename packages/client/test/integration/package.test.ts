@@ -2,6 +2,7 @@
  * The `npm pack` tarballs of the client and the server install in an empty project, work there, and
  * have the documented size.
  */
+// @module-tag release
 import { execFileSync } from 'node:child_process'
 import {
   cpSync,

@@ -2,6 +2,7 @@
  * Runs the webhook, once and browser examples in workerd, against a deployment with a root
  * password. Each has the binding from its wrangler.toml, and the permissions from its README.
  */
+// @module-tag release
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'

@@ -1,4 +1,5 @@
 /** The built provider in workerd, which forbids `eval`, bundled by Wrangler as in the guide. */
+// @module-tag release
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'

@@ -1,4 +1,5 @@
 /** The timeline, rollback and settle progress in a browser. */
+// @module-tag release
 import type { Page, Route } from 'playwright-core'
 import { expect, test, vi } from 'vitest'
 import { connect, op } from '../../../client/src/index.ts'

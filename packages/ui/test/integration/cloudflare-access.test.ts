@@ -1,4 +1,5 @@
 /** Sign-in with Cloudflare Access, as `wrangler dev` simulates it, in a browser. */
+// @module-tag release
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'

@@ -1,4 +1,5 @@
 /** The forms of the Configuration page in a browser, for users other than root. */
+// @module-tag release
 import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
 import * as z from 'zod'

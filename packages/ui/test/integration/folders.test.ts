@@ -1,4 +1,5 @@
 /** The key table with slow reads, large values and restricted users, and the form for new keys. */
+// @module-tag release
 import type { Page, Request } from 'playwright-core'
 import { expect, test } from 'vitest'
 import * as rpc from '../../../client/src/rpc.ts'

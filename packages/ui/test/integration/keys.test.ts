@@ -1,4 +1,5 @@
 /** The dashboard's Keys view, in a browser. */
+// @module-tag release
 import type { Page, WebSocketRoute } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { op } from '../../../client/src/index.ts'

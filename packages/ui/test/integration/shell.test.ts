@@ -1,4 +1,5 @@
 /** The dashboard's shell, on a cluster whose members run in processes that a test can kill. */
+// @module-tag release
 import type { Page, Route } from 'playwright-core'
 import { expect, onTestFinished, test } from 'vitest'
 import { parseVitals } from '../../../../src/base/vitals.ts'
