@@ -38,7 +38,13 @@ emitCodec('storage', 'src/proto/generated')
 emitCodec('session', 'packages/grpc/src/generated')
 emitCodec('health', 'packages/grpc/src/generated')
 emitCodec('etcd', 'packages/grpc/src/generated', [
-  ...['AuthenticateRequest', 'AuthenticateResponse', 'AuthStatusResponse', 'LeaderResponse'],
-  ...['LeaseKeepAliveRequest', 'LeaseKeepAliveResponse', 'RangeRequest'],
-  ...['WatchRequest', 'WatchResponse'],
+  'AuthenticateRequest',
+  'AuthenticateResponse',
+  'AuthStatusResponse',
+  'LeaderResponse',
+  'LeaseKeepAliveRequest',
+  'LeaseKeepAliveResponse',
+  'RangeRequest',
+  'WatchRequest',
+  'WatchResponse',
 ])

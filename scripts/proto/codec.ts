@@ -34,11 +34,22 @@ export function codecFiles(
     : relative(folder, join(SOURCE, 'protobuf.ts'))
   const omitted = ['create', 'verify', 'convert', 'delimited', 'typeurl', 'service']
   const args = [
-    ...['-t', 'static-module', '-w', 'esm', '--es6', '--dependency', dependency],
+    '-t',
+    'static-module',
+    '-w',
+    'esm',
+    '--es6',
+    '--dependency',
+    dependency,
     // Codecs that are loaded in the same process need different root names.
     ...(only ? ['-r', `${name}-subset`, '--filter', filter] : ['-r', name]),
     ...omitted.map((feature) => `--no-${feature}`),
-    ...['-p', SOURCE, '-d', '-o', join(scratch, `${name}.js`), join(SOURCE, `${name}.proto`)],
+    '-p',
+    SOURCE,
+    '-d',
+    '-o',
+    join(scratch, `${name}.js`),
+    join(SOURCE, `${name}.proto`),
   ]
   try {
     execFileSync(process.execPath, ['node_modules/.bin/pbjs', ...args], { cwd: ROOT })

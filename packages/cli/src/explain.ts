@@ -86,7 +86,10 @@ async function describeLeader(
   const post = async (path: string) => {
     const signal = AbortSignal.timeout(2000)
     const response = await fetch(`${base}/v3/${path}`, {
-      ...{ method: 'POST', body: '{}', signal, ...(headers && { headers }) },
+      method: 'POST',
+      body: '{}',
+      signal,
+      ...(headers && { headers }),
     })
     return JSON.parse(await response.text())
   }

@@ -33,15 +33,20 @@ export interface Globals {
 
 /** etcdctl flags that are accepted and ignored, so that existing scripts keep working. */
 const IGNORED = [
-  ...['--dial-timeout <time>', '--keepalive-time <time>', '--keepalive-timeout <time>'],
-  ...['--max-request-bytes <n>', '--max-recv-bytes <n>'],
+  '--dial-timeout <time>',
+  '--keepalive-time <time>',
+  '--keepalive-timeout <time>',
+  '--max-request-bytes <n>',
+  '--max-recv-bytes <n>',
   '--debug',
 ] as const
 
 /** `--insecure-transport=false` is rewritten to `--no-insecure-transport`. */
 const SECURE = [
-  ...['--insecure-transport', '--no-insecure-transport'],
-  ...['--insecure-discovery', '--no-insecure-discovery'],
+  '--insecure-transport',
+  '--no-insecure-transport',
+  '--insecure-discovery',
+  '--no-insecure-discovery',
 ] as const
 
 const DEFAULT_ENDPOINTS: readonly string[] = ['127.0.0.1:2379']

@@ -170,7 +170,10 @@ function buildPlan(command: Command, options: DeployOptions): Plan {
   const used = service ?? saved?.service
   const name = options.name ?? used ?? defaultWorker(deployment)
   const target = {
-    ...{ name, deployment, environment, account },
+    name,
+    deployment,
+    environment,
+    account,
     isProduction: isProduction(deployment, name),
     login: saved?.service === name ? saved : undefined,
     isEnvironmentWorker: used ? name === used : !saved,

@@ -168,9 +168,22 @@ interface Layout<Response> {
 }
 
 const STATUS_COLUMNS = [
-  ...['endpoint', 'ID', 'version', 'storage version', 'db size', 'in use'],
-  ...['percentage not in use', 'quota', 'is leader', 'is learner', 'raft term', 'raft index'],
-  ...['raft applied index', 'errors', 'downgrade target version', 'downgrade enabled'],
+  'endpoint',
+  'ID',
+  'version',
+  'storage version',
+  'db size',
+  'in use',
+  'percentage not in use',
+  'quota',
+  'is leader',
+  'is learner',
+  'raft term',
+  'raft index',
+  'raft applied index',
+  'errors',
+  'downgrade target version',
+  'downgrade enabled',
 ] as const
 
 function status(endpoint: Command): void {
@@ -200,11 +213,19 @@ function statusRow(name: string, status: StatusResponse): string[] {
   const id = status.header?.member_id ?? 0n
   const free = dbSize === 0n ? 0n : 100n - (dbSizeInUse * 100n) / dbSize
   return [
-    ...[name, id.toString(16), status.version, status.storageVersion],
-    ...[formatSize(dbSize), formatSize(dbSizeInUse), `${free}%`, formatSize(status.dbSizeQuota)],
+    name,
+    id.toString(16),
+    status.version,
+    status.storageVersion,
+    formatSize(dbSize),
+    formatSize(dbSizeInUse),
+    `${free}%`,
+    formatSize(status.dbSizeQuota),
     ...[status.leader === id, status.isLearner, status.raftTerm, status.raftIndex].map(String),
-    ...[String(status.raftAppliedIndex), status.errors.join(', ')],
-    ...[downgradeInfo?.targetVersion ?? '', String(downgradeInfo?.enabled ?? false)],
+    String(status.raftAppliedIndex),
+    status.errors.join(', '),
+    downgradeInfo?.targetVersion ?? '',
+    String(downgradeInfo?.enabled ?? false),
   ]
 }
 

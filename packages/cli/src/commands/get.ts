@@ -98,7 +98,11 @@ export function defineGet(command: Command): Command {
 }
 
 const TARGETS: Readonly<Record<string, SortTarget>> = {
-  ...{ KEY: 'KEY', VERSION: 'VERSION', CREATE: 'CREATE', MODIFY: 'MOD', VALUE: 'VALUE' },
+  KEY: 'KEY',
+  VERSION: 'VERSION',
+  CREATE: 'CREATE',
+  MODIFY: 'MOD',
+  VALUE: 'VALUE',
 }
 
 export function getRequest(

@@ -55,7 +55,10 @@ function replaceAllHunk(from: string, to: string): StructuredPatchHunk {
   const linesOf = (text: string) => (text === '' ? [] : text.replace(/\n$/, '').split('\n'))
   const [old, updated] = [linesOf(from), linesOf(to)]
   return {
-    ...{ oldStart: 1, oldLines: old.length, newStart: 1, newLines: updated.length },
+    oldStart: 1,
+    oldLines: old.length,
+    newStart: 1,
+    newLines: updated.length,
     lines: [...old.map((line) => `-${line}`), ...updated.map((line) => `+${line}`)],
   }
 }

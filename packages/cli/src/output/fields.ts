@@ -29,8 +29,15 @@ function* charsOf(bytes: Uint8Array): Generator<string | number> {
 }
 
 const ESCAPES: Readonly<Record<string, string>> = {
-  ...{ '"': '\\"', '\\': '\\\\', '\x07': '\\a', '\b': '\\b', '\f': '\\f' },
-  ...{ '\n': '\\n', '\r': '\\r', '\t': '\\t', '\v': '\\v' },
+  '"': '\\"',
+  '\\': '\\\\',
+  '\x07': '\\a',
+  '\b': '\\b',
+  '\f': '\\f',
+  '\n': '\\n',
+  '\r': '\\r',
+  '\t': '\\t',
+  '\v': '\\v',
 }
 
 function hex(code: number, digits: number): string {

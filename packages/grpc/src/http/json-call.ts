@@ -25,17 +25,38 @@ import { readBody } from './body.ts'
 
 const FREQUENT_RPCS = new Map<string | undefined, Rpc>(
   [
-    ...[RPCS.Range, RPCS.Put, RPCS.DeleteRange, RPCS.Txn, RPCS.Compact],
-    ...[RPCS.LeaseGrant, RPCS.LeaseRevoke, RPCS.LeaseTimeToLive, RPCS.LeaseKeepAlive],
-    ...[RPCS.LeaseLeases, RPCS.MemberList, RPCS.Status, RPCS.Alarm, RPCS.HashKV],
-    ...[RPCS.AuthStatus, RPCS.UserList, RPCS.UserGet, RPCS.RoleList, RPCS.RoleGet],
+    RPCS.Range,
+    RPCS.Put,
+    RPCS.DeleteRange,
+    RPCS.Txn,
+    RPCS.Compact,
+    RPCS.LeaseGrant,
+    RPCS.LeaseRevoke,
+    RPCS.LeaseTimeToLive,
+    RPCS.LeaseKeepAlive,
+    RPCS.LeaseLeases,
+    RPCS.MemberList,
+    RPCS.Status,
+    RPCS.Alarm,
+    RPCS.HashKV,
+    RPCS.AuthStatus,
+    RPCS.UserList,
+    RPCS.UserGet,
+    RPCS.RoleList,
+    RPCS.RoleGet,
   ].map((rpc) => [rpc.paths[0], rpc]),
 )
 
 /** Headers that do not affect the response. */
 const IGNORED_HEADERS: ReadonlySet<string> = new Set([
-  ...['accept', 'accept-encoding', 'accept-language', 'cache-control', 'content-type'],
-  ...['pragma', 'sec-fetch-mode', 'user-agent'],
+  'accept',
+  'accept-encoding',
+  'accept-language',
+  'cache-control',
+  'content-type',
+  'pragma',
+  'sec-fetch-mode',
+  'user-agent',
 ])
 /**
  * The headers that a session supports, with a pattern for their valid values. A request with any
@@ -57,12 +78,12 @@ const ONE_KEEPALIVE = /^\s*\{\s*"ID"\s*:\s*("?)\d{1,19}\1\s*\}\s*$/
  */
 const [MAX_BODY_BYTES, BODY_TIMEOUT_MS] = [256 * 1024, 1000]
 
-const COMMON_HEADERS = [
-  ...['Content-Type', 'application/json'],
-  ...['Access-Control-Allow-Origin', '*'],
-  ...['access-control-allow-headers', 'accept, content-type, authorization'],
-  ...['access-control-allow-methods', 'POST, GET, OPTIONS, PUT, DELETE'],
-]
+const COMMON_HEADERS = Object.entries({
+  'Content-Type': 'application/json',
+  'Access-Control-Allow-Origin': '*',
+  'access-control-allow-headers': 'accept, content-type, authorization',
+  'access-control-allow-methods': 'POST, GET, OPTIONS, PUT, DELETE',
+}).flat()
 
 /** Returns the request's RPC if the request can be sent over a session, and null otherwise. */
 export function frequentRpcOf(request: IncomingMessage): Rpc | null {

@@ -125,7 +125,8 @@ function RevisionDetails({ session, revision }: RevisionProps) {
     return failure ? <Failure>{failure.message}</Failure> : <p class="loading">Loading…</p>
   const { compactRevision } = page
   const [entry] = page.revisions
-  if (entry?.revision !== revision) return <Unavailable {...{ session, revision, page }} />
+  if (entry?.revision !== revision)
+    return <Unavailable session={session} revision={revision} page={page} />
   return (
     <>
       {revision <= compactRevision && (
@@ -136,7 +137,9 @@ function RevisionDetails({ session, revision }: RevisionProps) {
       )}
       <div class="card">
         <Revision
-          {...{ session, entry, compactRevision }}
+          session={session}
+          entry={entry}
+          compactRevision={compactRevision}
           keys={ALL}
           layout="page"
           onRollback={setTarget}

@@ -43,7 +43,10 @@ function Revisions({ session, keys, limit = 25, compact = false, ...props }: Tim
   const toRow = (entry: HistoryRevision) => (
     <Revision
       key={entry.revision}
-      {...{ session, entry, keys, compactRevision }}
+      session={session}
+      entry={entry}
+      keys={keys}
+      compactRevision={compactRevision}
       layout={compact ? 'compact' : 'list'}
       onRollback={setTarget}
     />

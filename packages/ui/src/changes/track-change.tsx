@@ -42,7 +42,15 @@ export function trackChange(
   saved: readonly SavedKey[] = [],
 ): void {
   dismissLast()
-  const content = <Progress {...{ session, revision, title, saved }} onDone={() => dismiss()} />
+  const content = (
+    <Progress
+      session={session}
+      revision={revision}
+      title={title}
+      saved={saved}
+      onDone={() => dismiss()}
+    />
+  )
   const dismiss = showToast(content, { durationMs: null })
   dismissLast = dismiss
 }
@@ -123,7 +131,12 @@ function Progress({ session, revision, title, saved, onDone }: ProgressProps) {
         </button>
       )}
       {saved.length > 0 && (
-        <Undo {...{ session, revision, saved }} onStart={() => setUndoing(true)} />
+        <Undo
+          session={session}
+          revision={revision}
+          saved={saved}
+          onStart={() => setUndoing(true)}
+        />
       )}
     </div>
   )

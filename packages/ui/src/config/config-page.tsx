@@ -39,7 +39,9 @@ export function ConfigPage({ session, prefix: chosen, query }: FormProps) {
           </EmptyState>
         </Card>
       )}
-      {prefix !== undefined && <Configuration key={prefix} {...{ session, prefix, query }} />}
+      {prefix !== undefined && (
+        <Configuration key={prefix} session={session} prefix={prefix} query={query} />
+      )}
     </div>
   )
 }
@@ -52,7 +54,7 @@ function Configuration({ session, prefix, query }: FormProps) {
   )
   return (
     <div class="config">
-      <Form {...{ session, prefix, query }} />
+      <Form session={session} prefix={prefix} query={query} />
       <Card title="Recent changes" actions={link}>
         <Timeline session={session} keys={{ prefix }} limit={RECENT_REVISIONS} compact />
       </Card>

@@ -54,9 +54,21 @@ export function Form({ session, prefix, query }: FormProps) {
     <div class="config-form">
       {failure && <Failure>{failure.message}</Failure>}
       {config === null && failure === null && <p class="loading">Loading…</p>}
-      {config && <Fields {...{ session, prefix, query, config, edits, update }} />}
+      {config && (
+        <Fields
+          session={session}
+          prefix={prefix}
+          query={query}
+          config={config}
+          edits={edits}
+          update={update}
+        />
+      )}
       <SaveBar
-        {...{ session, prefix, edited, onSaved }}
+        session={session}
+        prefix={prefix}
+        edited={edited}
+        onSaved={onSaved}
         onFailed={reload}
         onDiscard={() => setDraft(null)}
       />
@@ -118,7 +130,13 @@ function Fields(props: FieldsProps) {
       {declared.length === 0 && schema.others === null && (
         <p class="empty">This schema has no fields that you may read.</p>
       )}
-      <Records {...{ config, edits, query, rowOf }} onAdd={isReadOnly ? null : add} />
+      <Records
+        config={config}
+        edits={edits}
+        query={query}
+        rowOf={rowOf}
+        onAdd={isReadOnly ? null : add}
+      />
       {config.hasFolders && (
         <p class="hint">
           This prefix also has <a href={hrefOf({ page: 'keys', prefix })}>keys in subfolders</a>.

@@ -153,7 +153,7 @@ function Pages({ session, prefix, query, forms }: FolderPageProps & Pick<KeyTabl
         </div>
         {listing === undefined && failed === null && <p class="loading">Loading…</p>}
         {listing?.rows.length === 0 && <NoRows listing={listing} />}
-        {listing?.rows[0] && <KeyTable {...{ session, listing, forms }} />}
+        {listing?.rows[0] && <KeyTable session={session} listing={listing} forms={forms} />}
         {(starts.length > 0 || next !== null) && (
           <div class="key-paging bar">
             <span class="hint space">Page {starts.length + 1}</span>

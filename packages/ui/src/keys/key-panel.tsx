@@ -90,7 +90,9 @@ export function KeyPanel({ session, raw }: KeyPanelProps) {
       {isStale && (
         <p class="note stale">This value may be out of date. It updates when a quorum responds.</p>
       )}
-      {entry !== undefined && <CurrentValue {...{ session, raw, entry, mayEdit }} />}
+      {entry !== undefined && (
+        <CurrentValue session={session} raw={raw} entry={entry} mayEdit={mayEdit} />
+      )}
       {entry === undefined && error === null && <p class="loading">Loading…</p>}
       <h2>History</h2>
       <Timeline session={session} keys={{ key: raw }} />

@@ -35,7 +35,7 @@ export function KeyTable({ session, listing, forms }: KeyTableProps) {
     return (
       <>
         <td class="key-value">
-          <Preview {...{ session, listing, forms, row }} />
+          <Preview session={session} listing={listing} forms={forms} row={row} />
         </td>
         <td>
           {summary && <Badge>{summary.type}</Badge>}

@@ -35,7 +35,7 @@ export function NewKey({ session, prefix }: NewKeyProps) {
       <Heading raw={prefix} title="New key" />
       {form && <FormLink to={form} />}
       <Card>
-        <Editor {...{ session, draft, onDone }} raw={key} onChange={setDraft}>
+        <Editor session={session} draft={draft} onDone={onDone} raw={key} onChange={setDraft}>
           <label>
             Key
             <span class="prefixed mono">
