@@ -45,7 +45,7 @@ const STATELESS = [
 ]
 
 const inProcess: ProjectOptions = {
-  tags: [{ name: 'slow', description: 'Takes about half a second or more, so npm test skips it.' }],
+  tags: [{ name: 'slow', description: 'Runs in the extended suite instead of npm test.' }],
   testTimeout: process.env.QUORATE_TEST_LONG ? 3_600_000 : 120_000,
   hookTimeout: 120_000,
   // Simulated clusters make much short-lived garbage, so a larger young generation is faster.

@@ -11,7 +11,12 @@ concurrency: release
 
 jobs:
   test:
+    strategy:
+      matrix:
+        suite: [extended, release]
     uses: ./.github/workflows/test.yml
+    with:
+      suite: ${{ matrix.suite }}
 
   test-publish:
     runs-on: ubuntu-latest

@@ -4,12 +4,16 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
+    inputs:
+      suite:
+        type: string
+        required: true
 
 permissions:
   contents: read
 
 concurrency:
-  group: test-${{ github.ref }}
+  group: test-${{ inputs.suite }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
@@ -31,4 +35,4 @@ jobs:
         with:
           go-version: stable
           cache: false
-      - run: bash .ci/run
+      - run: bash .ci/run ${{ inputs.suite }}

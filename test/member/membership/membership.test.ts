@@ -316,7 +316,7 @@ describe('an initial member that was offline during bootstrap', () => {
   })
 })
 
-describeCrashPoints(LONG ? 1 : 6)
+describe('crash points', { tags: 'slow' }, () => describeCrashPoints(LONG ? 1 : 6))
 
 describe('random membership changes with faults', () => {
   // test/integration/large/membership.test.ts runs many more seeds.
