@@ -191,7 +191,12 @@ export function newestRow(
 export function insertRow(sql: Sql, { rev, part }: RowKey, row: RowContent): void {
   sql.run(
     `INSERT INTO history(id, sub, idx, entries, versions) VALUES (${ID}, ?3, ?4, ?5, ?6)`,
-    ...[rev, part, row.sub, row.idx, row.entries, row.versions],
+    rev,
+    part,
+    row.sub,
+    row.idx,
+    row.entries,
+    row.versions,
   )
 }
 
@@ -200,7 +205,10 @@ export function extendRow(sql: Sql, key: RowKey, sub: number, versions: Uint8Arr
   // `||` returns TEXT with the same bytes, so cast it back.
   sql.run(
     `UPDATE history SET sub = ?3, versions = CAST(versions || ?4 AS BLOB) WHERE id = ${ID}`,
-    ...[key.rev, key.part, sub, versions],
+    key.rev,
+    key.part,
+    sub,
+    versions,
   )
 }
 
@@ -208,7 +216,12 @@ export function extendRow(sql: Sql, key: RowKey, sub: number, versions: Uint8Arr
 export function replaceRow(sql: Sql, { rev, part }: RowKey, row: RowContent): void {
   sql.run(
     `INSERT OR REPLACE INTO history(id, sub, idx, entries, versions) VALUES (${ID}, ?3, ?4, ?5, ?6)`,
-    ...[rev, part, row.sub, row.idx, row.entries, row.versions],
+    rev,
+    part,
+    row.sub,
+    row.idx,
+    row.entries,
+    row.versions,
   )
 }
 
