@@ -121,7 +121,8 @@ test.each([...TARBALLS, PROVIDER])(
       '--ignore-rules=cjs-resolves-to-esm',
       '--exclude-entrypoints=./etcd.proto',
     )
-    expect(report).toContain('No problems found')
+    // The command fails if it finds a problem, but not if the package has no types at all.
+    expect(report).toContain('node16 (from ESM): 🟢')
   },
 )
 
