@@ -390,13 +390,23 @@ describe('set with a function', () => {
     expect(await stored()).toEqual({ 'app/limit': '10' })
   })
 
-  test('does not write the fields that it passes on, including those of a newer app', async () => {
+  test('writes the fields that it passes on as they were, but not those of a newer app', async () => {
     const { config, other } = setUp(APP)
     await other.put('app/rateLimit', '5.0')
     await other.put('app/newer', '1')
     await config.set((current) => ({ ...(current as object), checkout: false }))
     const [latest] = (await config.history()).revisions
-    expect(latest?.changes.map(({ key }) => key)).toEqual(['checkout'])
+    expect(latest?.changes.map(({ key, entry }) => `${key}=${entry?.text()}`)).toEqual([
+      'rateLimit=5.0',
+      'checkout=false',
+    ])
+  })
+
+  test('makes an expiring field permanent, even if its value is unchanged', async () => {
+    const { config, other } = setUp(APP)
+    await other.put('app/checkout', 'false', { ttl: 60 })
+    await config.set(() => ({ checkout: false }))
+    expect((await other.get('app/checkout'))?.lease).toBe(null)
   })
 
   test('fails instead of rounding an integer that it passes on', async () => {

@@ -152,7 +152,9 @@ function runUpdate(
   for (const [name, json] of changes) {
     used.add(name)
     const before = stored.get(name)?.value
-    if (before && JSON.stringify(parse(name, before).value) === json) changes.delete(name)
+    // An unchanged field is written too, so that it no longer expires. It keeps its exact text.
+    if (before && JSON.stringify(parse(name, before).value) === json)
+      changes.set(name, toText(before))
     else if (roundsInteger(before, json))
       throw new ConfigError('FAILED_PRECONDITION', summaryOf(definition), [
         { path: [name], message: ROUNDED },
