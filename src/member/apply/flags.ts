@@ -226,7 +226,7 @@ export class Flags {
       type: a.type ?? 0,
     }))
     this.#downgrade = wire.downgrade ?? ''
-    this.#format = wire.format ?? OLDEST_FORMAT
+    this.#format = wire.format || OLDEST_FORMAT
     this.#settlement = settlementFromWire(wire)
   }
 }

@@ -8,6 +8,7 @@ import type { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
 import { EntryType, type Message, MessageType, Role } from '../../raft/index.ts'
 import { clusterId, logIndex, type MemberId, memberId, term } from '../../types.ts'
+import { OLDEST_FORMAT } from '../../version.ts'
 import type { ClusterFormat } from '../background/cluster-format.ts'
 import type { Forwards } from '../peer/forwards.ts'
 import { SnapshotRejectedError } from '../peer/snapshot-transfer.ts'
@@ -145,8 +146,9 @@ export class PeerInbox {
         return 'snapshot predates this member'
       if (batch.snapshot.message && toNumber(batch.snapshot.message.term) < this.#host.term)
         return 'stale term'
-      const format = batch.snapshot.flags?.format ?? 0
-      if (format > this.#host.flags.maxFormat) return 'unsupported format'
+      const format = batch.snapshot.flags?.format
+      if (format && (format < OLDEST_FORMAT || format > this.#host.flags.maxFormat))
+        return 'unsupported format'
       try {
         snapshot = this.#host.catchUp.step(batch.snapshot)
       } catch (e) {

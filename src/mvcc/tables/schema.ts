@@ -3,6 +3,7 @@
  * index entry counts as an extra row.
  */
 import { AUTH_TABLES } from '../../auth/index.ts'
+import { invariant } from '../../base/invariant.ts'
 import { hasTable } from '../../base/sql.ts'
 import { LEASE_TABLES } from '../../lease/index.ts'
 import type { Sql } from '../../ports.ts'
@@ -64,6 +65,7 @@ export function openTables(sql: Sql): void {
   }
   const format = readFormat(sql)
   if (format > STORE_FORMAT) throw new StoreFormatError(format)
+  invariant(format === STORE_FORMAT, 'obsolete tables must not be opened')
 }
 
 /** Drops the tables, which must already be empty. This undoes `openTables`. */
