@@ -4,7 +4,7 @@
  * lists the root as a workspace only while changesets runs. After `version`, it updates the other
  * files that contain the version.
  */
-import { execFileSync, spawnSync } from 'node:child_process'
+import { execSync, spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 
 /** Downloaded on first use, because most clones never need it. */
@@ -19,8 +19,12 @@ change('package.json', withRoot, globs)
 if (status === 0 && process.argv[2] === 'version') {
   const { version } = JSON.parse(readFileSync('package.json', 'utf8'))
   change('src/version.ts', /(?<=QUORATE_VERSION = ').*(?=')/, version)
-  for (const args of ['install --save --package-lock-only', 'run -s generate'])
-    execFileSync('npm', args.split(' '), { stdio: 'inherit' })
+  // npm 10 would damage the lock file (see .npmrc).
+  for (const command of [
+    'npx --yes npm@11.19.1 install --save --package-lock-only',
+    'npm run -s generate',
+  ])
+    execSync(command, { stdio: 'inherit' })
 }
 process.exit(status ?? 1)
 
