@@ -18,7 +18,7 @@ import type { ModelOp } from './model.ts'
 /** The log counts toward the quota, so it must be much smaller. */
 export const QUOTA_LIMITS = { quotaBytes: 400_000, logTailBytes: 20_000 }
 const VALUE_BYTES = 30_000
-/** The quota tolerates one page more than it says. */
+/** The database may exceed the quota by one page. */
 const PAGE_BYTES = 4096
 /** A client ID that no other part of a run uses. */
 const CLIENT = 88

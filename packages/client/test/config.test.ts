@@ -406,7 +406,7 @@ describe('set with a function', () => {
     const { config, other } = setUp(APP)
     await other.put('app/checkout', 'false', { ttl: 60 })
     await config.set(() => ({ checkout: false }))
-    expect((await other.get('app/checkout'))?.lease).toBe(null)
+    expect((await other.get('app/checkout'))?.lease).toBe(0n)
   })
 
   test('fails instead of rounding an integer that it passes on', async () => {

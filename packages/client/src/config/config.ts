@@ -112,7 +112,7 @@ export class Config<Input, Output = Input> {
    * writes nothing and rejects with a `ConfigError`.
    *
    * To compute the patch, pass a function. It receives the stored values, without defaults or
-   * transforms, and the returned fields that differ from them are written. It runs again if another
+   * transforms, and every field that the function returns is written. It runs again if another
    * client first changes a field that it reads or returns, so it should have no side effects.
    *
    * ```ts
