@@ -35,15 +35,12 @@ it('a cluster can apply entries indefinitely without a new revision', () => {
   expect(db.apply(put('a', '2')).revision).toBe(3)
 })
 
-it.each([
-  [10, 1],
-  [2000, 2],
-])('a put of %i bytes and a later grant leave %i rows to compact', (bytes, rows) => {
+it.each([10, 2000])('a grant after a put of %i bytes gets a row of its own', (bytes) => {
   const db = new TestDb()
   db.apply(put('a', 'x'.repeat(bytes)), 1000, requestIdOf(1))
   db.store.flush()
   db.apply(grant(7n), 1000, requestIdOf(2))
-  expect(latestRevisionRows(db)[0]).toBe(rows)
+  expect(latestRevisionRows(db)[0]).toBe(2)
   db.crash()
   expect(db.store.writtenIndex).toBe(2)
   expect(db.versions()).toHaveLength(1)
