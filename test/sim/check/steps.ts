@@ -8,7 +8,7 @@ import { type KnownMembership, MemberChecker } from './members.ts'
 import { recordCommittedBefore } from './read-rounds.ts'
 
 const LEADER = 2
-const Type = { AppResp: 4, Vote: 5, VoteResp: 6, PreVote: 17, PreVoteResp: 18 } as const
+const Type = { App: 3, AppResp: 4, Vote: 5, VoteResp: 6, PreVote: 17, PreVoteResp: 18 } as const
 
 /** A committed entry, as observed on the first member that committed it. It must never change. */
 export interface Committed {
@@ -117,8 +117,8 @@ interface TrackedNode {
   maxCommit: number
   durableCommit: number
   /**
-   * The last entry that the member acknowledged after its removal. Its log matched the leader's up
-   * to that entry.
+   * The last entry that the member acknowledged or sent after its removal. Its log matched the
+   * leader's up to that entry.
    */
   lastAck: { readonly term: number; readonly index: number }
 }
@@ -331,11 +331,13 @@ export class StepChecker {
     const w = this.track(from)
     if (this.disabled) return
     if (from.removed) {
-      // We cannot inspect a removed member, but the entries that it accepted in its last event
-      // still count toward a quorum.
-      for (const m of batch.messages)
-        if (m.type === Type.AppResp && !m.reject)
-          w.lastAck = { term: num(m.term), index: Math.max(num(m.index), w.lastAck.index) }
+      // We cannot inspect a removed member, but the entries that it accepted or appended in its
+      // last event still count toward a quorum.
+      for (const m of batch.messages) {
+        if (m.type !== Type.App && (m.type !== Type.AppResp || m.reject)) continue
+        const last = num(m.index) + (m.entries?.length ?? 0)
+        w.lastAck = { term: num(m.term), index: Math.max(last, w.lastAck.index) }
+      }
       return
     }
     for (const m of batch.messages) {
