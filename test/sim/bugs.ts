@@ -134,7 +134,7 @@ export const BUGS: readonly Bug[] = [
   ),
   {
     name: 'reuse a ReadIndex nonce at the leader',
-    within: 1000,
+    within: 40,
     mutations: [
       {
         file: 'raft/reads.ts',

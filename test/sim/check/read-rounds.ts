@@ -4,6 +4,7 @@
  * stale, so the linearizability check alone would need many seeds.
  */
 import { PendingReads } from '../../../src/member/proposal/pending-reads.ts'
+import { Reads } from '../../../src/raft/reads.ts'
 import { violated } from '../../harness/faults.ts'
 
 interface Rounds {
@@ -28,8 +29,23 @@ export function recordCommittedBefore(committed: number): void {
   for (const arrival of arrivals.splice(0)) arrival.committed = committed
 }
 
+/** A leader's round needs a new nonce, or a late response to an earlier round would confirm it. */
+function checkLeaderNonces(): void {
+  const used = new WeakMap<Reads, Set<string>>()
+  const { start } = Reads.prototype
+  Reads.prototype.start = function (this: Reads, request) {
+    if (!start.call(this, request)) return false
+    const nonces = used.get(this) ?? new Set()
+    const nonce = this.nonce().join()
+    if (nonces.has(nonce)) violated('a leader started a read with the nonce of an earlier one')
+    used.set(this, nonces.add(nonce))
+    return true
+  }
+}
+
 /** Adds the check to all members in this process. */
 export function checkReadRounds(): void {
+  checkLeaderNonces()
   const { prototype } = PendingReads
   const { add, nextRound, onConfirmed } = prototype
   prototype.add = function (this: PendingReads, read) {
