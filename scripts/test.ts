@@ -41,18 +41,25 @@ function suites(seed: string, reports: string): Record<SuiteName, readonly Stage
   const seeded = (name: PartName, ...args: string[]) => part(name, '--seed', seed, ...args)
   const sim = (seeds: number, ...args: string[]) =>
     part('sim', '--from', seed, '--seeds', String(seeds), ...args)
+  // By default, the quick suite runs seeds 4 and 5, which are among the cheapest.
+  const cheapSeed = String(Number(seed) + 3)
   const fastChecks = [part('layers'), part('planted'), part('tidy'), part('lint'), part('types')]
   const slowChecks = [part('types:rest'), part('generated'), part('unused')]
 
   return {
-    quick: [[[...fastChecks, sim(2), vitest('smoke')], [vitest('unit', ...withoutTag('slow'))]]],
+    quick: [
+      [
+        [...fastChecks, part('sim', '--from', cheapSeed, '--seeds', '2'), vitest('smoke')],
+        [vitest('unit', ...withoutTag('slow'))],
+      ],
+    ],
     static: [[fastChecks, slowChecks]],
     // What CI runs after the quick suite. Tests that use real processes spend much of their time
     // waiting, so several run at once. Work without a timeout runs alongside at a low priority.
     extended: [
       [[vitest('unit', ...withTag('slow'))], [part('build:etcd'), seeded('sale')]],
       [
-        [vitest('integration', ...withoutTag('release'))],
+        [vitest('integration', '--maxWorkers=150%', ...withoutTag('release'))],
         [
           seeded('upgrade'),
           seeded('chaos:strict', '--faults', '15'),
