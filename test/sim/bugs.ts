@@ -1217,7 +1217,7 @@ export const BUGS: readonly Bug[] = [
   bugIn(
     'quota',
     'leave admitted writes out of the quota',
-    40,
+    300,
     'member/proposal/quota.ts',
     'this.#admitted += cost',
     '',

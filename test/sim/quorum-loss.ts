@@ -39,6 +39,8 @@ export interface QuorumLossWorld {
   readonly model: Model
   /** Whether the lost members return. */
   readonly membersReturn: boolean
+  /** Whether they cannot reach the receiver at first, so that it has to notify them. */
+  readonly areMuted: boolean
 }
 
 export function loseSender(world: QuorumLossWorld): void {
@@ -98,7 +100,7 @@ function checkRecovery(
   others: readonly SimNode[],
 ): void {
   const { clients, client, faults, model } = world
-  const { loop, nodes } = clients
+  const { loop, net, nodes } = clients
   const waitFor = (ms: number, problem: string, done: () => boolean): void => {
     loop.run(loop.now + ms, done)
     if (!done()) violated(`after recovery on ${receiver.object}, ${problem} within ${ms / 1000} s`)
@@ -119,12 +121,14 @@ function checkRecovery(
     violated(`${receiver.object} recovered with ${found?.slice(0, 600)}\n  expected ${expected}`)
   faults.hit('lost members returned')
   for (const node of others) {
+    if (world.areMuted) net.blocked.add(`${node.object}>${receiver.object}`)
     node.downUntil = 0
     node.event('wake', () => {})
   }
   const allNotified = (): boolean =>
     others.every((n) => n.incarnation?.member?.inspect().removedMember)
   waitFor(NOTIFY_TIMEOUT_MS, 'some former members did not learn of their removal', allNotified)
+  net.blocked.clear()
   const add = etcd.MemberAddRequest.encode({ peerURLs: ['http://added.weur:2380'] }).finish()
   const call = { method: Method.MEMBER_ADD, body: add, timeoutMs: 5000 }
   send(clients, receiver, { ...call, requestId: clients.prng.bytes(16) }, () => {})

@@ -16,11 +16,14 @@ import type { Limits } from './limits.ts'
 
 /** How long a member may take to enter safe mode once the other faults have ended. */
 const SAFE_MODE_TIMEOUT_MS = 60_000
+/** Far more than safe mode allows, because other faults may reset a member's own count. */
+const MAX_CRASHES = 20
 
 interface ApplyBug {
   readonly index: number
   readonly victims: readonly SimNode[]
-  hasThrown: boolean
+  /** How often it has crashed each member. */
+  readonly crashes: Map<SimNode, number>
 }
 
 let applyBug: ApplyBug | null = null
@@ -33,7 +36,9 @@ SafeMode.prototype.admit = function (this: SafeMode, entry) {
   if (!isAdmitted || entry.index !== applyBug?.index) return isAdmitted
   const node = applyBug.victims.find(({ running }) => running)
   if (node === undefined) return true
-  applyBug.hasThrown = true
+  const crashes = (applyBug.crashes.get(node) ?? 0) + 1
+  if (crashes > MAX_CRASHES) violated(`${node.object} keeps crashing at entry ${entry.index}`)
+  applyBug.crashes.set(node, crashes)
   node.disk.threw = true
   throw new InjectedThrow('injected bug in apply')
 }
@@ -69,7 +74,7 @@ export class RepeatingFaults {
         return
       }
       const last = Math.max(...nodes.map((node) => checker.last(node).lastIndex))
-      applyBug = { index: last + prng.between(1, 20), victims, hasThrown: false }
+      applyBug = { index: last + prng.between(1, 20), victims, crashes: new Map() }
     })
   }
 
@@ -77,7 +82,7 @@ export class RepeatingFaults {
   async recover(time: VirtualTime, backups: Backups): Promise<void> {
     if (this.kind === null) return
     const { nodes, faults } = this.world
-    if (applyBug?.hasThrown) await this.saveSnapshot(applyBug, time, backups)
+    if (applyBug?.crashes.size) await this.saveSnapshot(applyBug, time, backups)
     if (nodes.some((node) => (node.crashes?.full ?? 0) > 0 || this.hasRaisedNoSpace(node)))
       faults.hit('database full')
     applyBug = null

@@ -365,7 +365,8 @@ class World {
     const prng = new Prng(this.options.seed, 'lost')
     if (client === undefined) return
     const membersReturn = new Prng(this.options.seed, 'come back').chance(0.8)
-    loseSender({ clients, client, checker, faults, prng, members, model, membersReturn })
+    const areMuted = this.options.seed % 2n === 0n
+    loseSender({ clients, client, checker, faults, prng, members, model, membersReturn, areMuted })
   }
 
   /** Checks every snapshot against the log, and may restore one into a new cluster. */
