@@ -117,6 +117,7 @@ test.each([...TARBALLS, PROVIDER])(
       '--yes',
       '@arethetypeswrong/cli@0.18.5',
       name,
+      '--format=ascii',
       '--profile=node16',
       '--ignore-rules=cjs-resolves-to-esm',
       '--exclude-entrypoints=./etcd.proto',
