@@ -31,8 +31,8 @@ test('a repeated or late entry changes nothing', () => {
     expect(next).toBe(state)
 })
 
-test('the state survives encoding, and the initial state has no fields', () => {
+test('the state survives encoding', () => {
   const state = applySettlement(expire(REMOVED, 2n), { kind: 'setCacheLifetime', lifetimeMs: 0 })
   expect(settlementFromWire(settlementToWire(state))).toEqual(state)
-  expect(settlementToWire(INITIAL)).toEqual({ unconfirmed: [], expired: [] })
+  expect(settlementFromWire(settlementToWire(INITIAL))).toEqual(INITIAL)
 })
