@@ -467,6 +467,7 @@ export class Member {
     closeAllWithError(this.#ports.sockets, Errors.stopped())
     this.#openEngine()
     this.#openCalls.failAll(Errors.stopped())
+    this.engine?.removalNotices.onRecovered()
     this.#run(() => this.engine?.campaign())
   }
 

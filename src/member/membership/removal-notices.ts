@@ -96,6 +96,8 @@ export class RemovalNotices {
    */
   #next: number
   #notifyNow = true
+  /** The members that a recovery left behind, until the first notice to each has ended. */
+  readonly #untried = new Set<MemberId>()
   /** The ticks that this member has led since the last removal. Unlike time, they cannot jump. */
   #ticksSinceRemoval = 0
   readonly #expiryTicks: number
@@ -133,7 +135,17 @@ export class RemovalNotices {
     this.#ticksSinceRemoval = 0
   }
 
+  /**
+   * Keeps the survivor of a recovery awake until it has tried each former member once. Otherwise,
+   * it could fall asleep while it waits for a dead member, and never notify a live one.
+   */
+  onRecovered(): void {
+    for (const { unnotified } of this.#formerClusters)
+      for (const { id } of unnotified) this.#untried.add(id)
+  }
+
   busyReason(): BusyReason | null {
+    if (this.#untried.size > 0 && this.#host.role === Role.Leader) return 'removedMember'
     return this.#departing.length > 0 && this.#ticksSinceRemoval < this.#expiryTicks
       ? 'removedMember'
       : null
@@ -181,6 +193,7 @@ export class RemovalNotices {
     this.#ports.transport.request(member, body, PIPELINE_TIMEOUT_MS, (result) =>
       this.#host.turn(() => {
         this.#inFlight = false
+        this.#untried.delete(member.id)
         const response = result.ok ? decodePeerResponse(result.body) : null
         if (response !== null && confirmsRemoval(response)) {
           this.#onNotified(cluster, member.id)

@@ -228,3 +228,18 @@ describe('recovery', () => {
     },
   )
 })
+
+it.each(['m2', 'm3', 'm4', 'm5'] as const)(
+  'the survivor notifies %s before it sleeps, although calls to the others time out',
+  (name) => {
+    const c = new Cluster({ size: 5 })
+    c.m1.put('a')
+    c.run(30_000)
+    for (const member of c.members.slice(1)) member.partition()
+    recover(c.m1, true)
+    c[name].heal()
+    c.run(60_000)
+    expect(c.m1.asleep).toBe(true)
+    expect(callOutcome(() => c[name].has('a'))).toBe('14 etcdserver: server stopped')
+  },
+)
